@@ -6,10 +6,13 @@ build a request for it. So they cannot disagree.
 
 - `check_spec.py`: that function, with the order of its stages.
 - `request.py`, `listener.py`: what a caller asks for, and how it learns of the progress.
-- `findings.py`: collects what the stages find, and draws the conclusion.
+- `stages.py`: the stages, the kinds of outcome, and the table that gives the status. Start here.
+- `findings.py`, `outcomes.py`: the evidence that the stages collect, and the outcome of each.
+- `conclusion.py`: the verdict from these outcomes, and its caveats.
 - `result.py`: the frozen verdict, and its JSON.
-- `searches.py`: the searches of one scope, of the spec's list, and with each switch on.
+- `searches.py`: the searches of one scope, of the spec's list, and with other switches.
 - `proof.py`: runs the proof beside the searches, and caches its outcome.
+- `proof_inputs.py`: the key of that cache.
 - `recovery.py`: when a check also asks whether the cluster can always recover.
 - `liveness.py`: tests a variant with the liveness theorems of its parent.
 - `required_proofs.py`: the properties whose proof a spec must not lose.

@@ -27,5 +27,8 @@ class Listener:
     def row_ended(self, thorough: ThoroughResult, entry: ThoroughScope) -> None:
         """A scope of a thorough check has ended, between two stages."""
 
+    def obligation_stays_open(self, label: str) -> None:
+        """The first open obligation, as soon as it is known. The proof may still do without it."""
+
     def walks_begin(self, so_far: CheckResult) -> None:
         """The searches have passed, and the walks may take a minute."""

@@ -3,32 +3,28 @@
 One process proves in idle time, and notes its progress in the cache. Even that slows a search, so
 it begins after the first scope, which has most violations. If it has not finished when the searches
 end, all workers do the rest. Z3 is imported only for that.
+
+That first attempt is brief, because a broken proof should soon lead to the walks. If a required
+obligation only lacks effort, a second attempt with the effort of `prove` runs beside these walks.
 """
 
-import glob
-import hashlib
-import inspect
 import time
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import msgspec
 
 from ionian.checks.required_proofs import proved_parents, required_of
-from ionian.folders import PACKAGE, folder_of
-from ionian.language.source import read_text
 from ionian.language.unedited import is_unedited
 from ionian.model_check.checking.proof_outcome import ProofOutcome
 from ionian.model_check.explore.common.contract import Options, end_after
-from ionian.model_check.explore.saved.spec_digest import spec_digest
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import shipped_name, spec_reference
 from ionian.platforms import cache
-from ionian.platforms.idle_time import IdleWork
+from ionian.platforms.background_work import BackgroundWork
 from ionian.platforms.resources import SOLVER_BYTES, default_workers
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.shipped_proofs.of_a_spec import has_lemmas, has_proof, proof_in_file
@@ -40,17 +36,7 @@ if TYPE_CHECKING:
 _FOLDER = "searched"
 _BATCH = 16
 """The obligations between two records of an attempt's progress."""
-_SOURCES = (
-    ("model_check", "prove/**/*.py"),
-    ("model_check", "shared/**/*.py"),
-    ("language", "**/*.py"),
-    ("spec", "**/*.py"),
-    ("proofs", "raft/**/*.py"),
-    ("proofs", "paxos/**/*.py"),
-    ("proofs", "_records/*.hints.json"),
-)
-"""The files that decide the outcome of a proof, besides the user's own."""
-_IN_THE_PACKAGE = ("shipped_proofs/*.py", "checks/*proof*.py")
+_POLL_SECONDS = 0.1
 
 
 @dataclass(frozen=True)
@@ -119,24 +105,36 @@ class _Work:
     jobs: int = 0
     """The number of processes for the solver, or 0 to use this one."""
     memory: int | None = None
+    left_open: str = ""
+    """For the second attempt: the obligation that the first one has left open."""
 
-    def __call__(self, poll: Callable[[int, int], None] = lambda _, __: None) -> ProofOutcome:
+    def __call__(
+        self,
+        poll: Callable[[int, int], None] = lambda _, __: None,
+        stays_open: Callable[[str], None] = lambda _: None,
+    ) -> ProofOutcome:
         if known := self.cached():
             return known
         progress = _Progress(f"{self._key} so far") if self._key else None
-        found = self._prove(_Lemmas(self.spec), poll, progress)
+        found = self._prove(_Lemmas(self.spec), poll, stays_open, progress)
         if not found.properties and self._may_have_a_whole_proof():
-            alone = self._prove(_Lemmas(self.spec, inherits=False), poll)
+            alone = self._prove(_Lemmas(self.spec, inherits=False), poll, stays_open)
             is_final = found.is_final and alone.is_final
-            found = alone if alone.properties or found.refusal else found
+            found = alone if alone.properties or alone.is_stopped or found.refusal else found
             found = replace(found, is_final=is_final or found.is_proved)
-        # After a timeout, `ionian prove` may put the missing answers into the cache of obligations.
-        if self._key and found.is_final:
-            cache.write(self._key, msgspec.json.encode(found), _FOLDER)
+        self._keep(found)
         return found
 
+    def _keep(self, found: ProofOutcome) -> None:
+        # After a timeout, `ionian prove` may put the missing answers into the cache of obligations.
+        # So the first attempt is repeated, and only the second one remembers that it was in vain.
+        if self._key and found.is_final:
+            cache.write(self._key, msgspec.json.encode(found), _FOLDER)
+        elif self._key and self.left_open and not found.is_stopped:
+            cache.write(self._key_if_in_vain, msgspec.json.encode(found), _FOLDER)
+
     def __reduce__(self) -> tuple[Callable[..., _Work], tuple[object, ...]]:
-        others = (self.asked, self.without, self.jobs, self.memory)
+        others = (self.asked, self.without, self.jobs, self.memory, self.left_open)
         return _work_for, (spec_reference(self.spec), *others)
 
     def _may_have_a_whole_proof(self) -> bool:
@@ -147,15 +145,24 @@ class _Work:
         return has_lemmas(own) and shipped_base(own) is not None
 
     def _prove(
-        self, lemmas: _Lemmas, poll: Callable[[int, int], None], progress: _Progress | None = None
+        self,
+        lemmas: _Lemmas,
+        poll: Callable[[int, int], None],
+        stays_open: Callable[[str], None],
+        progress: _Progress | None = None,
     ) -> ProofOutcome:
         from ionian.model_check.prove import for_a_check  # noqa: PLC0415  # imports Z3
         from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS  # noqa: PLC0415  # as above
 
         required = required_of(self.spec).intersection(self.asked)
         goals = for_a_check.Goals(required=required, optional=frozenset(self.asked) - required)
-        jobs = self.jobs or IN_THIS_PROCESS
-        solvers = for_a_check.Solvers(jobs=jobs, memory=self.memory, poll=poll)
+        solvers = for_a_check.Solvers(
+            jobs=self.jobs or IN_THIS_PROCESS,
+            memory=self.memory,
+            poll=poll,
+            has_full_effort=bool(self.left_open),
+            stays_open=stays_open,
+        )
         if progress is not None:
             handover = for_a_check.Handover(give=progress.write, take=progress.read)
             solvers = replace(solvers, handover=handover)
@@ -168,39 +175,26 @@ class _Work:
         """The outcome of an earlier attempt with the same spec, lemmas and prover."""
         with suppress(msgspec.DecodeError):
             if self._key:
-                return msgspec.json.decode(cache.read(self._key, _FOLDER), type=ProofOutcome)
+                key = self._key_if_in_vain if self.left_open else self._key
+                return msgspec.json.decode(cache.read(key, _FOLDER), type=ProofOutcome)
         return None
+
+    @property
+    def _key_if_in_vain(self) -> str:
+        return f"{self._key} after {self.left_open}"
 
     @cached_property
     def _key(self) -> str:
-        """Empty if nothing may be cached. It needs no lemmas, which are slow to load."""
-        import z3  # noqa: PLC0415  # as above
-
+        """Empty if nothing may be cached."""
+        from ionian.checks.proof_inputs import digest_of_inputs  # noqa: PLC0415  # imports Z3
         from ionian.model_check.prove.solving.cache import Caching  # noqa: PLC0415  # as above
 
         if Caching.for_user(fresh=False) is Caching.OFF:
             return ""
         spec = self.spec
-        own = proof_in_file(spec)
-        texts = hashlib.sha256()
-        for file in _sources():
-            texts.update(file.read_bytes())
-        for base in own.__mro__[:-1]:
-            with suppress(TypeError, OSError):  # a class in a notebook has no file
-                file = Path(inspect.getfile(base))
-                texts.update(read_text(str(file)).encode())
-                for hints in sorted(file.parent.glob(f"{glob.escape(file.stem)}*.hints.json")):
-                    texts.update(hints.read_bytes())
+        inputs = digest_of_inputs(spec, proof_in_file(spec))
         goals = self.asked, sorted(required_of(spec))
-        about = spec_digest(spec.ir, own.ir), spec.ir.place.file, goals, self.without
-        return repr(("proof", about, texts.hexdigest(), z3.get_full_version()))
-
-
-def _sources() -> Iterator[Path]:
-    for top, pattern in _SOURCES:
-        yield from sorted(folder_of(top).glob(pattern))
-    for pattern in _IN_THE_PACKAGE:
-        yield from sorted(PACKAGE.glob(pattern))
+        return repr(("proof", inputs, spec.ir.place.file, goals, self.without)) if inputs else ""
 
 
 def _work_for(reference: str, *others: Any) -> _Work:
@@ -208,21 +202,34 @@ def _work_for(reference: str, *others: Any) -> _Work:
 
 
 class Attempt:
-    """The proof of one check. `options` has its workers and limits."""
+    """The proof of one check. `options` has its workers and limits.
 
-    def __init__(self, work: _Work, options: Options, show: Callable[[int, int], None]) -> None:
+    `stays_open` receives the first open obligation, as soon as this process learns of it.
+    """
+
+    def __init__(
+        self,
+        work: _Work,
+        options: Options,
+        show: Callable[[int, int], None],
+        stays_open: Callable[[str], None] = lambda _: None,
+    ) -> None:
         self._work = work
         self._options = options
         self._show = show
-        self._idle: IdleWork[ProofOutcome] | None = None
+        self._stays_open = stays_open
+        self._first_open = ""
+        self._background: BackgroundWork[ProofOutcome] | None = None
+        self._has_used_idle_time = False
+        self._known: ProofOutcome | None = None
+        """The outcome of the present work, if another process has sent it."""
 
     def use_idle_time(self) -> None:
-        """Begin to prove in another process, if there is room for one."""
-        # A limit of memory is for one process.
-        has_room = self._options.workers > 1 and self._options.max_memory is None
-        if has_room and self._work.jobs and self._idle is None:
-            with suppress(IonianError):  # the system refuses another process
-                self._idle = IdleWork(replace(self._work, jobs=0))
+        """Begin to prove in another process, if there is room. Later calls look at its result."""
+        if not self._has_used_idle_time:
+            self._has_used_idle_time = True
+            self._begin_in_background(in_idle_time=True)
+        self._collect()
 
     def finish(self) -> ProofOutcome:
         """The outcome. Raises Stopped at the user's time limit."""
@@ -232,7 +239,40 @@ class Attempt:
             end_after(self._options.max_time, time.monotonic() - began)
             self._show(discharged, count)
 
-        return self.end_idle_work() or self._work(poll)
+        self.end_background_work()
+        found = self._known or self._work(poll, self._note_open)
+        self._note_open(found.open)
+        return found
+
+    def begin_second_attempt(self, first: ProofOutcome) -> None:
+        """Try again with the effort of `prove`, at once if there is room for another process."""
+        self._work = replace(self._work, left_open=first.open)
+        self._known = self._work.cached()
+        if self._known is None:
+            self._begin_in_background(in_idle_time=False)
+
+    @property
+    def has_second_attempt(self) -> bool:
+        """Whether the first outcome is not the last word."""
+        return bool(self._work.left_open)
+
+    def has_proved_all(self) -> bool:
+        """Whether the second attempt has by now proved every property, with all switches."""
+        self._collect()
+        found = self._known if self.has_second_attempt else None
+        return found is not None and found.is_proved and not found.switched_off
+
+    def finish_second_attempt(self) -> ProofOutcome:
+        """Like `finish`. To end its process would waste the effort on the hard obligation."""
+        began = time.monotonic()
+        while self._background is not None and not self._background.has_ended(_POLL_SECONDS):
+            end_after(self._options.max_time, time.monotonic() - began)
+        return self.finish()
+
+    def first_open(self) -> str:
+        """The first obligation that has stayed open so far. Empty if there is none."""
+        self._collect()
+        return self._first_open
 
     def lost(self, found: ProofOutcome) -> tuple[str, ...]:
         """The properties that must be proved, and that this outcome lacks."""
@@ -241,20 +281,42 @@ class Attempt:
         for parent in proved_parents(spec) if expected.isdisjoint(found.unproved) else ():
             added = (name for name in found.unproved if name not in expected)
             if asked := asked_of(parent, tuple(added)):
-                work = replace(self._work, spec=parent, asked=asked, without=())
+                work = replace(self._work, spec=parent, asked=asked, without=(), left_open="")
                 expected.update(Attempt(work, self._options, self._show).finish().properties)
         return tuple(name for name in found.unproved if name in expected)
 
     def if_known(self) -> ProofOutcome | None:
         """The outcome, if no work is left to do."""
-        if self._idle is not None or is_unedited(self._work.spec.ir.place.file):
-            return self.end_idle_work()
+        has_process = self._background is not None or self._known is not None
+        if has_process or is_unedited(self._work.spec.ir.place.file):
+            self.end_background_work()
+            return self._known
         return self._work.cached()
 
-    def end_idle_work(self) -> ProofOutcome | None:
-        """End the process that proves in idle time. Returns its outcome, if it has finished."""
-        idle, self._idle = self._idle, None
-        return None if idle is None else idle.result()
+    def end_background_work(self) -> None:
+        """End the other process, and keep its outcome if it has finished."""
+        background, self._background = self._background, None
+        if background is not None:
+            self._known = background.result()
+
+    def _begin_in_background(self, *, in_idle_time: bool) -> None:
+        # A limit of memory is for one process.
+        has_room = self._options.workers > 1 and self._options.max_memory is None
+        if has_room and self._work.jobs:
+            with suppress(IonianError):  # the system refuses another process
+                work = replace(self._work, jobs=0)
+                self._background = BackgroundWork(work, in_idle_time=in_idle_time)
+
+    def _collect(self) -> None:
+        if self._background is not None and self._background.has_ended():
+            self.end_background_work()
+        if self._known is not None:
+            self._note_open(self._known.open)
+
+    def _note_open(self, label: str) -> None:
+        if label and not self._first_open:
+            self._first_open = label
+            self._stays_open(label)
 
 
 def asked_of(spec: type[Protocol], names: Collection[str] | None) -> tuple[str, ...]:
@@ -271,6 +333,7 @@ def proving(
     *,
     in_this_process: bool = False,
     show: Callable[[int, int], None] = lambda _, __: None,
+    stays_open: Callable[[str], None] = lambda _: None,
 ) -> Iterator[Attempt | None]:
     """Begin the proof of a spec. None if nothing is asked, or if not even a parent has a proof."""
     asked = asked_of(spec, options.properties)
@@ -281,8 +344,8 @@ def proving(
     if not in_this_process:
         jobs = min(options.workers, default_workers(SOLVER_BYTES, options.max_memory))
         work = replace(work, jobs=jobs, memory=options.max_memory and options.max_memory // jobs)
-    attempt = Attempt(work, options, show)
+    attempt = Attempt(work, options, show, stays_open)
     try:
         yield attempt
     finally:
-        attempt.end_idle_work()
+        attempt.end_background_work()

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from ionian.checks.request import CheckRequest
+from ionian.checks.stages import Cause, Failed, Open, Outcome, Passed, Waived
 from ionian.language.parsing.recovery import checks_recovery, opts_out
 from ionian.model_check.checking.scope_plan import scopes_for_recovery
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
@@ -12,6 +13,8 @@ from ionian.platforms.shell import joined
 from ionian.spec.language import Protocol
 
 RECOVERY = "recovery"
+MAY_BE_STUCK = "the cluster may be unable to recover"
+_UNDECIDED = Caveat("skipped", "recovery is not decided", (), "to do without it, add --no-recovery")
 
 
 def planned_starts(request: CheckRequest) -> list[Protocol]:
@@ -22,11 +25,16 @@ def planned_starts(request: CheckRequest) -> list[Protocol]:
 
 
 def _why_skipped(request: CheckRequest) -> str:
-    """Without some runs, a cluster may well be stuck. And a question is about something else."""
     if opts_out(request.spec):
         return "the spec opts out"
     if request.claims or request.only_safety:
         return "a question"
+    options = [*_waiving_options(request), *_other_engines(request)]
+    return f"skipped with {options[0]}" if options else ""
+
+
+def _waiving_options(request: CheckRequest) -> list[str]:
+    """Without some runs, a cluster may well be stuck."""
     settings = request.settings
     given = {
         "--no-recovery": not request.checks_recovery,
@@ -34,10 +42,46 @@ def _why_skipped(request: CheckRequest) -> str:
         "--constraint": settings.get("constraints"),
         "--max-depth": settings.get("max_depth") is not None,
         "--property": settings.get("properties"),
-        "--engine interpreter": settings.get("engine", "native") != "native",
     }
-    options = [*(option for option, value in given.items() if value), *request.of_one_search]
-    return f"skipped with {options[0]}" if options else ""
+    of_one_search = (option for option in request.of_one_search if option != "--on")
+    return [*(option for option, value in given.items() if value), *of_one_search]
+
+
+def _other_engines(request: CheckRequest) -> list[str]:
+    """Whoever chooses an engine has not asked to leave anything out."""
+    given = {
+        "--engine interpreter": request.settings.get("engine", "native") != "native",
+        "--on": request.settings.get("on"),
+    }
+    return [option for option, value in given.items() if value]
+
+
+def is_stuck(result: RecoveryResult) -> bool:
+    """Whether a start was found stuck, even if that could not be confirmed."""
+    return result.finding not in (Finding.RECOVERS, Finding.NOT_COVERED)
+
+
+def outcome_of_recovery(request: CheckRequest, results: Sequence[RecoveryResult]) -> Outcome:
+    """The outcome of the stage, from the result for each scope of starts."""
+    if stuck := next(filter(is_stuck, results), None):
+        if stuck.finding is Finding.NEVER:
+            return Failed(stuck.finding)
+        # The report of an alarm has its own words.
+        remark = None if stuck.alarm else Caveat("skipped", MAY_BE_STUCK, (), stuck.reason)
+        return Open(stuck.finding, remark)
+    if any(each.finding is Finding.NOT_COVERED for each in results):
+        return Open(Finding.NOT_COVERED, _UNDECIDED)
+    return Passed() if results else _without_results(request)
+
+
+def _without_results(request: CheckRequest) -> Outcome:
+    if opts_out(request.spec):
+        return Waived("recovery_check = None")
+    if request.claims or request.only_safety:
+        return Waived("a question")
+    if options := _waiving_options(request):
+        return Waived(options[0])
+    return Open(Cause.OTHER_ENGINE, _UNDECIDED) if _other_engines(request) else Open(Cause.NOT_RUN)
 
 
 def recovery_caveats(request: CheckRequest, results: Sequence[RecoveryResult]) -> Iterator[Caveat]:

@@ -5,6 +5,8 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
+from ionian.checks.stages import Stage
+from ionian.language.parsing.recovery import checks_recovery, opts_out
 from ionian.model_check.checking.check import request_for
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.scope_lists import ScopeList
@@ -70,7 +72,22 @@ class CheckRequest:
         return not self.thorough and (self.has_sizes or bool(self.of_one_search))
 
     @property
-    def looks_for_branches(self) -> bool:
+    def stages(self) -> tuple[Stage, ...]:
+        """The stages that this check must pass, unless the user waives them."""
+        stages = [Stage.SETTINGS, Stage.SCOPES]
+        if not self.has_one_scope:
+            stages += [Stage.PROOF, Stage.SWITCHES, Stage.WALKS]
+            if checks_recovery(self.spec) or opts_out(self.spec):
+                stages.append(Stage.RECOVERY)
+        # For a witness, "not reached" is the right answer even if the protocol does little.
+        if not self.is_witness:
+            stages.append(Stage.WITNESSES)
+        if self._looks_for_branches:
+            stages.append(Stage.BRANCHES)
+        return tuple(stages)
+
+    @property
+    def _looks_for_branches(self) -> bool:
         """A question is about something else, and a bounded search is meant to miss some runs."""
         options = self.options
         is_bounded = options.constraints or options.max_depth is not None

@@ -1,9 +1,11 @@
 """The verdict of `check_spec`, with all that it rests on."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from ionian.checks.request import CheckRequest
+from ionian.checks.stages import Outcome, Stage
 from ionian.model_check.checking.branches.search import MissedBranch
 from ionian.model_check.checking.default_check import DefaultCheckResult
 from ionian.model_check.checking.further_walks import Walked
@@ -24,6 +26,8 @@ class CheckResult(BaseResult):
     """One verdict for the scopes, the proof, the walks and recovery. Nothing is computed again."""
 
     request: CheckRequest
+    outcomes: Mapping[Stage, Outcome]
+    """One for each stage of the request. They alone decide the verdict."""
     verdict: str
     caveats: tuple[Caveat, ...]
     stopped: str
@@ -39,6 +43,8 @@ class CheckResult(BaseResult):
     """None if the spec has no proof, or if it was skipped or not awaited."""
     lost: tuple[str, ...]
     """The unproved properties that the original has proved, even if the spec accepts that."""
+    open: str
+    """The obligation that has stayed open, even if the proof has not finished. Else empty."""
     walked: tuple[Walked, ...]
     recovery: tuple[RecoveryResult, ...]
     """One result for each scope of starts, up to the first alarm. Empty if that was skipped."""
@@ -94,6 +100,12 @@ class CheckResult(BaseResult):
     def is_proved(self) -> bool:
         """Whether the proof shows every safety property that was checked."""
         return self.proof is not None and self.proof.is_proved
+
+    @property
+    def is_about_its_proof(self) -> bool:
+        """Whether the check has not passed, and an open obligation is what to look at first."""
+        may_be_lost = bool(self.open and (self.lost or self.stopped))
+        return may_be_lost and not (self or self.trace or self.shortfalls)
 
     def to_json(self) -> dict[str, Any]:
         """The keys of one search, with the verdict on all. Every check has the same keys."""

@@ -1,9 +1,8 @@
-"""The searches of one check: of the given scope, of the spec's list, and with each switch on."""
+"""The searches of one check: of the given scope, of the spec's list, and with other switches."""
 
 from collections.abc import Callable
 from contextlib import nullcontext
 from dataclasses import replace
-from functools import partial
 
 from ionian.checks.findings import Findings
 from ionian.checks.listener import Listener
@@ -12,7 +11,8 @@ from ionian.model_check.checking import default_check
 from ionian.model_check.checking.check import check
 from ionian.model_check.checking.default_check import DefaultCheckResult
 from ionian.model_check.checking.rule_coverage import may_test_more, untested_in_all
-from ionian.model_check.checking.scope_plan import nearest_allowed, plan_for, scope_for_switch
+from ionian.model_check.checking.scope_plan import nearest_allowed, plan_for
+from ionian.model_check.checking.switch_settings import SwitchPlan, plan_switches
 from ionian.model_check.checking.thorough import ThoroughResult, check_thoroughly
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.scope_lists import ScopeList
@@ -23,7 +23,7 @@ from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import listed
 from ionian.platforms.progress import begin_part
 from ionian.shipped_proofs.of_a_spec import has_proof
-from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError, Protocol, Scope
 
 
 class Searches:
@@ -66,8 +66,7 @@ class Searches:
     def planned(self) -> DefaultCheckResult:
         """Search the default scope, and the further small ones."""
         request = self._request
-        needs = (*(request.options.properties or ()), *request.options.constraints)
-        plan = plan_for(request.protocol, is_question=bool(request.claims), needs=needs)
+        plan = plan_for(request.protocol, is_question=bool(request.claims), needs=self._needs)
         scope_list = ScopeList.of(type(request.protocol))
 
         def search(sized: Protocol) -> Result:
@@ -91,20 +90,31 @@ class Searches:
 
         return check_thoroughly(protocol, search, self._listener.row_ended)
 
-    def with_switches(self, found: Findings) -> None:
-        """Search once with each unproved switch on, unless an earlier search had it on."""
+    def plan_for_switches(self, found: Findings) -> SwitchPlan:
+        """The scopes for the settings of the unproved switches that no earlier search has had."""
         protocol = self._request.protocol
-        allowed = nearest_allowed(protocol, protocol.scope, found.searches[0].origin.scope)
-        at_scope = partial(type(protocol), without=tuple(protocol.without))
-        for switch in found.unproved_switches:
-            if found.is_over or any(switch in each.origin.scope.sizes for each in found.searches):
-                continue
-            if scope := scope_for_switch(at_scope(allowed), switch):
-                result = self._bounded(at_scope(scope))
-                found.switched.append(result)
-                found.stopped = "" if result.stopped == effort.EFFORT_SPENT else result.stopped
+        searched = [each.origin.scope for each in found.searches]
+        return plan_switches(
+            self._at(nearest_allowed(protocol, protocol.scope, searched[0])),
+            found.unproved_switches,
+            searched,
+            is_proved_without_them=found.is_proved,
+            needs=self._needs,
+        )
 
-    def _bounded(self, sized: Protocol) -> Result:
+    @property
+    def _needs(self) -> tuple[str, ...]:
+        """The properties and constraints that the user has named."""
+        options = self._request.options
+        return (*(options.properties or ()), *options.constraints)
+
+    def _at(self, scope: Scope) -> Protocol:
+        protocol = self._request.protocol
+        return type(protocol)(scope, without=tuple(protocol.without))
+
+    def bounded(self, scope: Scope) -> Result:
+        """Search one more scope, with the effort of a listed one."""
+        sized = self._at(scope)
         try:
             with effort.only((effort.limit(default_check.MAX_SECONDS),)):
                 return self._search(1, sized, evidence=False)

@@ -15,6 +15,7 @@
 - `chapter_query.py`: the exported query that chapter 1 explains.
 - `proof_scopes.py`: what the proofs of the code assume and exclude, in docs/explanation/evidence.md
   and proofs/trusted-base.md.
+- `check_statuses.py`: the table of statuses in docs/reference/checks.md.
 - `parts.py`: the table of parts in ARCHITECTURE.md.
 - `clone.py`: the message for an installed Ionian, which has no repository.
 

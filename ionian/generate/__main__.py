@@ -8,6 +8,7 @@ import click
 
 from ionian.generate import (
     chapters,
+    check_statuses,
     commands,
     core_pages,
     lemma_pages,
@@ -41,6 +42,7 @@ STAGES = {
         lemma_pages.main,
         chapters.main,
         proof_scopes.main,
+        check_statuses.main,
         parts.main,
     ),
     "transcripts": (_renew_transcripts,),

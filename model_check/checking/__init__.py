@@ -13,6 +13,7 @@ second. The abstract protocol's own actions decide that, and nothing else is ass
 - `program_text.py`: the program that a check runs.
 - `several_scopes.py`: what the searches of several scopes have found.
 - `scope_plan.py`, `default_check.py`: the scopes of a check without sizes, and their searches.
+- `switch_settings.py`: the combinations of unproved switches that it also searches.
 - `thorough.py`: the check of all scopes that a spec declares for its rules.
 - `proof_outcome.py`: what a check keeps of its proof.
 - `further_walks.py`: random walks in larger scopes, if a property is not proved.

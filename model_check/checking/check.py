@@ -13,7 +13,7 @@ from ionian.model_check.checking.default_reductions import reduced_if_needed
 from ionian.model_check.checking.rule_evidence import with_rule_evidence
 from ionian.model_check.checking.schedule import run_schedule
 from ionian.model_check.checking.small_defaults import limits_of_default_scope
-from ionian.model_check.checking.vacuity import Demands, objections_to
+from ionian.model_check.checking.vacuity import shortfall_of
 from ionian.model_check.checking.witness_runs import with_witness_runs
 from ionian.model_check.explore.common.contract import (
     Options,
@@ -158,8 +158,10 @@ def check(
     if not (needs_witnesses and result):
         return result
     limits = () if has_sizes else limits_of_default_scope(type(protocol))
-    shortfalls = objections_to([result], search_for_witnesses, Demands())
-    return replace(result, objections=(*result.objections, *limits, *shortfalls))
+    shortfall = shortfall_of([result], search_for_witnesses)
+    if shortfall is not None and shortfall.lack.is_grave:
+        limits += (replace(shortfall.remark, effect="not_green"),)
+    return replace(result, objections=(*result.objections, *limits))
 
 
 def search_for_witnesses(protocol: Protocol, like: Result) -> Result:

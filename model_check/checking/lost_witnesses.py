@@ -34,7 +34,7 @@ class Loss:
     names: tuple[str, ...]
 
     def caveat(self) -> Caveat:
-        """The obstacle, with the line that declares the loss."""
+        """The loss in words, with the line that declares the loss."""
         them = "them" if self.names[1:] else "it"
         what = f"no run reaches {listed(self.names)}, but {self.parent} does with these sizes"
         fix = f"check the guards, or delete {them} if that is intended"
@@ -42,7 +42,7 @@ class Loss:
             names = [f'"{name}"' for name in (*self.spec.dropped_witnesses, *self.names)]
             dropped = f"({', '.join(names)})" if names[1:] else f"({names[0]},)"
             fix = f"if that is intended, write dropped_witnesses = {dropped}"
-        return Caveat("never_reached", what, (), fix, "not_green")
+        return Caveat("never_reached", what, (), fix)
 
 
 def loss_among(missed: Sequence[str], passed: Sequence[Result], search: Search) -> Loss | None:

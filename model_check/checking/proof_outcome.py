@@ -4,6 +4,7 @@ from dataclasses import dataclass
 
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.quorum_notes import unmet
+from ionian.platforms.reasons import BY_THE_CLOCK
 
 
 @dataclass(frozen=True)
@@ -20,11 +21,14 @@ class ProofOutcome:
     unproved: tuple[str, ...] = ()
     """The safety properties whose proof has failed."""
     open: str = ""
-    """The first obligation of these that Z3 did not prove, as `action/lemma`."""
+    """The obligation that is to blame for these, as `action/lemma`."""
     refusal: str = ""
     """Why the prover cannot take the spec, or these properties."""
     is_final: bool = True
     """False if the solver has run out of time, so that a later attempt may get further."""
+    is_stopped: bool = False
+    """Whether Z3's limit by the clock has left an obligation open. The proof may well hold."""
+    warnings: tuple[str, ...] = ()
 
     @property
     def is_proved(self) -> bool:
@@ -34,6 +38,8 @@ class ProofOutcome:
     @property
     def obstacle(self) -> str:
         """Why a property is not proved, in one line."""
+        if self.is_stopped:
+            return f"{BY_THE_CLOCK} has stopped the obligation {self.open}"
         if self.open:
             return f"the obligation {self.open} is open"
         return f"the prover cannot take the spec: {self.refusal}" if self.refusal else ""

@@ -45,8 +45,7 @@ def plan_for(
     scope_list = ScopeList.of(spec)
     default = spec().scope
     wanted = dict.fromkeys([protocol.scope, default, *scope_list.further_scopes(default)])
-    named = _property_names(protocol).intersection(needs)
-    fitting = [scope for scope in wanted if named <= _property_names(spec(scope))]
+    fitting = [scope for scope in wanted if has_properties(protocol, scope, needs)]
     listed = [scope for scope in fitting if can_begin(spec, scope, protocol.without)]
     excluded = tuple(scope for scope in fitting if scope not in listed)
     if not listed:
@@ -58,6 +57,11 @@ def plan_for(
             listed.append(nearest)
     raised = scope_list.one_size_larger(usual) if is_question else ()
     return ScopePlan(tuple(listed), tuple(each for each in raised if each not in listed), excluded)
+
+
+def has_properties(protocol: Protocol, scope: Scope, names: Collection[str]) -> bool:
+    """Whether a scope switches off none of the named properties that the protocol has."""
+    return _property_names(protocol).intersection(names) <= _property_names(type(protocol)(scope))
 
 
 def nearest_allowed(protocol: Protocol, scope: Scope, allowed: Scope) -> Scope:

@@ -6,8 +6,9 @@ it says so. A single scope of a list can be empty in the same way, for example i
 votes is too small for five nodes.
 """
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from enum import Enum, auto
 
 from ionian.model_check.checking.lost_witnesses import Search, loss_among
 from ionian.model_check.checking.rule_coverage import distinguishing_options, reached_in
@@ -107,29 +108,45 @@ def _likely_exceeded(result: Result, passed: Sequence[Result]) -> tuple[str, ...
     return tuple(constant or exceeded)
 
 
-@dataclass(frozen=True, kw_only=True)
-class Demands:
-    """How much the searches of a check must reach."""
+class Lack(Enum):
+    """How some searches reach too little. The gravest comes first."""
 
-    strict: bool = False
-    unreached: Collection[str] = ()
-    """The witnesses that the user allows to be missed."""
+    NO_WITNESS = auto()
+    LOST_WITNESS = auto()
+    MISSED_WITNESS = auto()
+    EMPTY_SCOPE = auto()
+
+    @property
+    def is_grave(self) -> bool:
+        """Whether the protocol itself seems to do too little, and not only in these scopes."""
+        return self in (Lack.NO_WITNESS, Lack.LOST_WITNESS)
 
 
-def objections_to(searches: Sequence[Result], search: Search, demands: Demands) -> Iterator[Caveat]:
-    """What rules out a passing verdict. `search` finds out what a parent reaches."""
+@dataclass(frozen=True)
+class Shortfall:
+    """The gravest lack of some searches, with its words."""
+
+    lack: Lack
+    remark: Caveat
+
+
+def shortfall_of(
+    searches: Sequence[Result], search: Search, allowed: Collection[str] = ()
+) -> Shortfall | None:
+    """`search` finds out what a parent reaches. The `allowed` witnesses may be missed."""
     passed = [result for result in searches if result]
     witnesses = Witnesses.of(searches)
-    missed = [name for name in witnesses.missed if name not in demands.unreached]
+    missed = [name for name in witnesses.missed if name not in allowed]
     is_explained = any(map(is_restricted, searches))
     if missed and witnesses.are_all_missed and not is_explained:
         what = f"{witnesses.shortfall}, so the protocol may do nothing"
-        yield Caveat("never_reached", what, (), "check its guards and its scope", "not_green")
-    elif missed and not is_explained and (loss := loss_among(missed, passed, search)):
-        yield loss.caveat()
-    elif demands.strict and missed:
-        what = f"{witnesses.shortfall}, which --strict does not allow"
-        yield Caveat("never_reached", what, effect="not_green")
-    elif demands.strict and empty_scopes(passed):
-        what = "a scope reaches less than a smaller one, which --strict does not allow"
-        yield Caveat("never_reached", what, effect="not_green")
+        fix = "check its guards and its scope"
+        return Shortfall(Lack.NO_WITNESS, Caveat("never_reached", what, (), fix))
+    if missed and not is_explained and (loss := loss_among(missed, passed, search)):
+        return Shortfall(Lack.LOST_WITNESS, loss.caveat())
+    if missed:
+        return Shortfall(Lack.MISSED_WITNESS, Caveat("never_reached", witnesses.shortfall))
+    if empty_scopes(passed):
+        what = "a scope reaches less than a smaller one"
+        return Shortfall(Lack.EMPTY_SCOPE, Caveat("never_reached", what))
+    return None

@@ -70,6 +70,11 @@ class BrokenLemmas:
             key=lambda lemma_break: (lemma_break.step, lemma_break.lemma not in leading),
         )
 
+    def read_by_first(self) -> set[str]:
+        """The variables that the first broken lemma reads."""
+        name = self.first().lemma
+        return ir.reads(*(each.body for each in self.proof.ir.properties if each.name == name))
+
     def by_step(self) -> dict[int, list[str]]:
         """The names that break in each step. The violated property is the last of its step."""
         found: dict[int, list[str]] = {}

@@ -15,7 +15,7 @@ from functools import partial
 from ionian.errors import InternalError
 from ionian.language.errors import is_shipped
 from ionian.model_check.checking.proof_outcome import ProofOutcome
-from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports
+from ionian.model_check.prove.hints.proof_hints import hint_warnings, read_hints, with_supports
 from ionian.model_check.prove.hints.related_lemmas import related_lemmas
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
@@ -32,11 +32,14 @@ from ionian.model_check.prove.solving.cache import Caching
 from ionian.model_check.prove.solving.processes import Task, first_open
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Support
 from ionian.model_check.shared.verdicts.same_spec import check_same_spec, replaced_lemmas
+from ionian.platforms.reasons import ClockLimit
 from ionian.platforms.workers import lacked_memory
 from ionian.spec.language import Protocol, SpecError
 
 TIMEOUT = 2.0
 """The nominal seconds of each query, unless its hint asks for more."""
+FULL_TIMEOUT = Limits.timeout
+"""The same in a second attempt. It is the default of `prove`."""
 
 type Load = Callable[[], type[Protocol]]
 type Supports = Mapping[str, tuple[Support, ...]]
@@ -73,6 +76,10 @@ class Solvers:
     memory: int | None = None
     poll: Callable[[int, int], None] = lambda _, __: None
     handover: Handover = field(default_factory=Handover)
+    has_full_effort: bool = False
+    """Whether each query gets FULL_TIMEOUT instead of TIMEOUT."""
+    stays_open: Callable[[str], None] = lambda _: None
+    """Receives the label of an obligation at once, although the proof may do without it."""
 
 
 def prove_briefly(
@@ -134,6 +141,8 @@ def _prove(
     proof = load()
     check_provable(proof)
     task = task_for(load, without, solvers.memory, Caching.for_user(fresh=False))
+    if solvers.has_full_effort:
+        task = replace(task, limits=replace(task.limits, timeout=FULL_TIMEOUT))
     # The proof may leave a switch off, and with it the properties of that part.
     stated = frozenset(each.name for each in proof.ir.safety_properties)
     goals = Goals(required=goals.required & stated, optional=goals.optional & stated)
@@ -141,11 +150,17 @@ def _prove(
     proved = search.run(solvers)
     unproved = _in_order(spec, (goals.required | goals.optional) - proved)
     found = _proved(spec, proof, task.without, proved) if proved else ProofOutcome()
+    found = replace(found, warnings=hint_warnings(proof))
     if not unproved:
         return found
-    is_final = all(each.result == "sat" for each in search.failures)
-    first = search.failures[0].obligation.label
-    return replace(found, unproved=unproved, open=first, is_final=is_final)
+    culprit = search.culprit(solvers) if goals.required and not proved else search.failures[0]
+    return replace(
+        found,
+        unproved=unproved,
+        open=culprit.obligation.label,
+        is_final=all(each.result == "sat" for each in search.failures),
+        is_stopped=isinstance(culprit.reason, ClockLimit),
+    )
 
 
 @dataclass
@@ -185,11 +200,29 @@ class _Search:
             if lacked_memory(failure.reason):
                 raise MemoryError(failure.reason)
             self.failures.append(failure)
+            solvers.stays_open(failure.obligation.label)
             blamed = self._blamed_for(failure.obligation)
             if not blamed or not blamed.isdisjoint(self._indispensable()):
                 return frozenset()
             self._exclude(blamed)
         return self._left()
+
+    def culprit(self, solvers: Solvers) -> Discharge:
+        """The failure that has cost a required goal its proof.
+
+        The last one may only lack a lemma that has failed earlier. Or the earlier ones may be
+        about added invariants that nothing needs. So it is tried once more with all lemmas.
+        """
+        *earlier, last = self.failures
+        if not earlier:
+            return last
+        task = replace(self.task, excluded=frozenset())
+        done: dict[Obligation, Discharge] = {}
+        poll = partial(solvers.poll, len(self.discharged), len(self.discharged) + 1)
+        if failure := first_open(task, [last.obligation], solvers.jobs, done, poll):
+            return failure
+        used = with_supports({last.obligation.lemma}, {**self.discharged, **done})
+        return next((each for each in earlier if each.obligation.lemma in used), earlier[0])
 
     def _begin_round(self, missing: list[Obligation]) -> None:
         """A round that repeats an earlier one would be repeated forever, and spend no effort."""

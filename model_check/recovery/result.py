@@ -24,6 +24,8 @@ class Finding(StrEnum):
     """A start is stuck at least until its spare elements are used up."""
     FEWER_FAULTS = "fewer_faults"
     """Even the initial state is stuck, but only if too many nodes are down."""
+    UNCONFIRMED = "unconfirmed"
+    NEEDS_DECLARATION = "needs_declaration"
     NOT_COVERED = "not_covered"
 
 

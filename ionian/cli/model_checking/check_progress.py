@@ -12,11 +12,11 @@ from ionian.checks.result import CheckResult
 from ionian.cli.model_checking.long_check import quicker_commands
 from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.explore.common.contract import Progress
-from ionian.platforms.progress import display
+from ionian.platforms.progress import display, drawing
 from ionian.report.model_checking.search_progress import SearchLine, print_long_check
-from ionian.report.model_checking.several_scopes import Shown, print_before_walks
+from ionian.report.model_checking.several_scopes import Shown, print_before_walks, print_provisional
 from ionian.report.model_checking.thorough import print_scope_row
-from ionian.report.shared.printing import console
+from ionian.report.shared.printing import also_gets_stderr, console
 from ionian.spec.language import Protocol, ThoroughScope
 
 
@@ -28,6 +28,7 @@ class CheckProgress(Listener):
         self._request = request
         self._stats = stats
         self._line = SearchLine()
+        self._errors = console(stderr=True)
         self._has_begun = False
         self._has_advised = False
 
@@ -39,7 +40,7 @@ class CheckProgress(Listener):
         if searching is not None:
             notice = partial(self._advise, quicker_commands(searching, self._request.claims))
         return display(
-            console(stderr=True),
+            self._errors,
             self._line.text,
             with_verdict=not self._request.is_witness,  # an early VIOLATED would mean yes
             continues=continues,
@@ -67,6 +68,14 @@ class CheckProgress(Listener):
     def row_ended(self, thorough: ThoroughResult, entry: ThoroughScope) -> None:
         if not self._request.claims:  # the rows are about rules
             print_scope_row(console(), thorough, entry)
+
+    @override
+    def obligation_stays_open(self, label: str) -> None:
+        # When this is known depends on the timing, so it is no part of the report.
+        with drawing:
+            print_provisional(self._errors, label)
+        if also_gets_stderr(console()):
+            self.shown.open = label
 
     @override
     def walks_begin(self, so_far: CheckResult) -> None:

@@ -33,10 +33,12 @@ def after_a_check(found: CheckResult) -> str:
     """The next useful commands or options."""
     if found.trace is not None:
         return ""
-    if found.objection:
-        return _to_see_why_it_breaks(found) if found.lost and not found.shortfalls else ""
+    to_prove = _to_see_why_it_breaks(found) if found.is_about_its_proof else ""
     if stopped := _stopped_search(found):
-        return _after_a_limit(stopped[0], found.request.settings["save"])
+        to_finish = _after_a_limit(stopped[0], found.request.settings["save"])
+        return "\n".join(filter(None, [to_finish, to_prove]))
+    if to_prove or found.objection:
+        return to_prove
     if isinstance(found.searched, Result):
         return _after_one_scope(found.searched, has_sizes=found.request.has_sizes)
     return _after_several_scopes(found) if found else ""
@@ -101,13 +103,20 @@ def _after_several_scopes(found: CheckResult) -> str:
 
 
 def _to_see_why_it_breaks(found: CheckResult) -> str:
-    """Empty after a refusal, which the report already explains."""
-    if found.proof is None or not found.proof.open:
+    """Empty after a refusal, which the report already explains.
+
+    The command selects the obligation that the report names. A whole proof may explain another.
+    """
+    if not found.open:
         return ""
+    action, _, lemma = found.open.partition("/")
     lemmas = proof_in_file(found.request.spec)
     reference = spec_for_prove(replace(found.origin, spec=spec_reference(lemmas)))
     removed = [word for rule in found.origin.without for word in ("--without", rule)]
-    return f"next, to see why the proof breaks: ionian prove {joined([reference, *removed])}"
+    if found.proof is not None and found.proof.is_stopped:
+        return f"next, to finish the proof: ionian prove {joined([reference, *removed])}"
+    words = joined([reference, *removed, "--action", action, "--property", lemma])
+    return f"next, to see why the proof breaks: ionian prove {words}"
 
 
 def _how_to_finish(result: Result, saved: Save | None) -> str:

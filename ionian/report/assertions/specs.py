@@ -80,6 +80,7 @@ def _with_warnings(found: CheckResult) -> Result:
     """The result of the first scope, with what the other parts of the check leave open."""
     first, *further = found.searches
     printed = [str(scope.caveat()) for scope in empty_scopes(found.passed_as_listed)]
+    printed += found.proof.warnings if found.proof is not None else ()
     if found.proof is not None and not found.is_proved:
         printed.append(f"not proved: {found.proof.obstacle}")
     printed += (f"recovery is not covered: {each.reason}" for each in found.recovery if each.reason)

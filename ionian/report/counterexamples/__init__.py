@@ -4,6 +4,7 @@
 - `other_invariants.py`: what else is false in its last state.
 - `columns.py`, `style.css`: the table of steps, with one column for each node.
 - `broken_lemmas.py`, `lemma_lookup.py`: the lemmas that a run breaks, and when to show them.
+- `shown_first.py`: the changes of what the first broken lemma reads.
 - `questions.py`: the columns of `--show`.
 - `stuck_run.py`: why the cluster cannot recover after a run.
 - `as_test.py`: a run as the source of a test.

@@ -3,11 +3,13 @@
 from rich.console import Console
 
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
+from ionian.model_check.shared.explaining.changes import changes_of
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.words.wording import abridged, summary_of
 from ionian.report.shared.printing import put
 
 _MAX_ASIDE = 2
+_MAX_CHANGES = 2
 
 
 def print_broken_lemmas(out: Console, found: BrokenLemmas) -> None:
@@ -42,3 +44,9 @@ def print_first_broken_lemma(out: Console, found: BrokenLemmas) -> None:
     put(out, where, 0, style="bold")
     says = next(summary_of(p.doc) for p in found.proof.ir.properties if p.name == first.lemma)
     put(out, f"It breaks {first.lemma}{f': {says}' if says else '.'}", 0, first=2)
+    if first.step:
+        history = {each.name for each in found.proof.ir.variables if each.kind == "history"}
+        before, after = found.run.states[first.step - 1 : first.step + 1]
+        if changes := changes_of(found.read_by_first() - history, before, after):
+            shown = "; ".join(abridged(changes, _MAX_CHANGES))
+            put(out, f"Of what that lemma reads, the step changes {shown}", 0, first=2)

@@ -15,6 +15,7 @@ from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.counterexamples.columns import print_columns
 from ionian.report.counterexamples.other_invariants import other_invariants
 from ionian.report.counterexamples.questions import answers_in, diagram_with_answers
+from ionian.report.counterexamples.shown_first import with_those_first
 from ionian.report.shared.printing import print_verdict_and_caveats, put
 from ionian.spec.language import Protocol, State, Step
 
@@ -49,7 +50,8 @@ def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
         if trace.loop is not None:
             put(out, f"then {for_ever(trace.loop, len(trace.steps))}", 6)
     else:
-        print_columns(out, diagram_with_answers(trace.origin.protocol, trace))
+        protocol = trace.origin.protocol
+        print_columns(out, with_those_first(diagram_with_answers(protocol, trace), protocol, trace))
 
 
 def print_steps(

@@ -6,6 +6,7 @@
 - `scope_rows.py`: a line for each of these scopes.
 - `recovery.py`: whether the cluster can always recover.
 - `any_check.py`: chooses among these reports.
+- `last_screen.py`, `own_code.py`: how the report of a failure ends, and the user's lines in it.
 - `answer.py`: `check --witness` and `check --invariant`.
 - `search_progress.py`: the status line of a running search, and its estimate.
 - `bounded.py`: `bmc` and `induct`.

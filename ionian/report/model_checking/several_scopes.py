@@ -29,11 +29,20 @@ class Shown:
 
     notes: set[str] = field(default_factory=set)
     has_searches: bool = False
+    open: str = ""
+    """The obligation that the same screen shows as provisional."""
+
+
+def print_provisional(out: Console, label: str) -> None:
+    """Print an open obligation. More effort or other lemmas may still finish the proof."""
+    put(out, f"provisional: the obligation {label} is open", 0, style="yellow")
 
 
 def print_before_walks(out: Console, found: CheckResult, *, stats: bool, shown: Shown) -> None:
     """Print the result of the searches, because the walks may take a minute."""
     print_scopes_searched(out, found, stats=stats, shown=shown)
+    if found.open not in ("", shown.open):
+        print_provisional(out, found.open)
     scopes = counted(len(found.passed), "scope")
     nothing = nothing_found(found.origin.protocol)
     text = f"{nothing} in {scopes}, but {_reason_for_walks(found)}; random walks follow"
@@ -43,8 +52,11 @@ def print_before_walks(out: Console, found: CheckResult, *, stats: bool, shown: 
 def _reason_for_walks(found: CheckResult) -> str:
     if found.proof is None:
         return "the spec has no proof"
+    if found.proof.is_stopped:
+        return "the clock has stopped the proof"
     if found.lost:
-        return "the proof breaks"
+        has_second_attempt = found.request.spec.requires_proof and not found.proof.is_final
+        return "the proof needs a longer attempt" if has_second_attempt else "the proof breaks"
     return f"the proof does not cover {listed(found.proof.unproved or found.proof.switched_off)}"
 
 

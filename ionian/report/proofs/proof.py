@@ -39,6 +39,7 @@ from ionian.model_check.shared.running.trace import base_suffix, scope_option, s
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
 from ionian.page_paths import with_paths
+from ionian.platforms.reasons import ClockLimit
 from ionian.platforms.shell import quoted
 from ionian.platforms.workers import MEMORY_ADVICE, lacked_memory
 from ionian.proofs import SHIPPED, module_of
@@ -436,6 +437,8 @@ def _what_is_open(proof: Proof, found: Discharge) -> str:
         return f"perhaps {what}" if is_unconfirmed else what
     if lacked_memory(found.reason):
         return f"perhaps {what}: not decided ({found.reason}); {MEMORY_ADVICE}"
+    if isinstance(found.reason, ClockLimit):
+        return f"perhaps {what}: stopped by {found.reason}; allow more with --timeout"
     late = found.reason in {
         "",
         "timeout",

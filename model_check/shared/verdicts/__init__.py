@@ -5,4 +5,5 @@
 - `same_spec.py`, `normal_forms.py`: whether a proof is about a spec.
 - `spec_caveats.py`: the caveats that follow from the spec itself.
 - `no_effect.py`, `redefined.py`, `quorum_notes.py`: what has no effect, is replaced, or is assumed.
+- `misplaced_recovery.py`: refuses a `Recovery` that no check would read.
 """

@@ -100,9 +100,13 @@ def test_the_run_that_refutes_a_theorem_is_saved(check):
 
 
 def test_an_unknown_option_leads_to_the_help_for_liveness(check):
-    status, text = check("paxos_variants.py:Waking --workers 1")
+    status, text = check("paxos_variants.py:Waking --no-walks")
     assert status == 2
     assert "(see `ionian check --liveness paxos_variants.py:Waking --help`)" in text
+
+
+def test_liveness_accepts_a_number_of_workers(check):
+    assert check("paxos_variants.py:Waking --workers 1")[0] == 1
 
 
 def test_a_variant_says_which_new_actions_are_fair_and_which_are_faults(check):

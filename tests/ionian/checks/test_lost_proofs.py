@@ -166,7 +166,10 @@ def test_a_false_lemma_proves_nothing(ionian_check):
 
 
 @pytest.mark.parametrize(("members", "expected"), [(FIRST_BALLOT, 0), (HURRIES, 3)])
-def test_a_variant_of_a_shipped_spec_keeps_or_loses_its_proof(members, expected, ionian_check):
+def test_a_variant_of_a_shipped_spec_keeps_or_loses_its_proof(
+    members, expected, ionian_check, monkeypatch
+):
+    monkeypatch.setattr(for_a_check, "FULL_TIMEOUT", 0.1)
     status, _, found = ionian_check(PAXOS + members, "--no-walks", name="Variant")
     assert (status, "agreement" in found["lost_proofs"]) == (expected, bool(expected))
     assert ("agreement" in found["proof"]["properties"]) == (not expected)
@@ -198,7 +201,8 @@ def test_an_unfinished_scope_passes_only_with_a_proof(
 
 @pytest.fixture
 def hard_lock(tmp_path, monkeypatch):
-    """A spec whose one obligation needs more time than a check gives it."""
+    """A spec whose one obligation needs more time than both attempts of a check give it."""
+    monkeypatch.setattr(for_a_check, "FULL_TIMEOUT", 2 * for_a_check.TIMEOUT)
     work_on = Prover.work_on
 
     def resisting(self, job, hint, related, cache=None, **options):
