@@ -10,7 +10,7 @@ from typing import Any
 
 from ionian.language.declarations.recovery import Recovery
 from ionian.language.introspection.members import owners_of
-from ionian.language.parsing.recovery import ATTRIBUTE
+from ionian.language.parsing.recovery_roles import ATTRIBUTE
 from ionian.language.source import ClassText, find_class_text, top_level
 from ionian.spec.language import Protocol
 
