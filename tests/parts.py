@@ -7,7 +7,7 @@ TESTS = Path(__file__).parent
 
 PARTS = {
     "reference": ("test_reference.py", "spec", "proofs", "impl", "conformance"),
-    "engines": ("language", "model_check", "verdicts", "threads"),
+    "engines": ("language", "model_check", "verdicts", "ordinary_edits", "threads"),
     "runtime": ("service", "fuzz"),
     "interfaces": (".",),
 }
