@@ -26,7 +26,7 @@ SMALLER = {
     "-m benchmarks.mutation.exhaustive raft": "-m benchmarks.mutation.exhaustive raft /quorum.",
     "-m benchmarks.mutation.scopes raft": "-m benchmarks.mutation.scopes paxos --mutants 2",
     "-m benchmarks.mutation.walk_seeds": "-m benchmarks.mutation.walk_seeds --edits 1 --seeds 1",
-    "-m ionian.generate": "-m ionian.generate hints runs",  # test_recipes.py runs all stages
+    "-m ionian.generate": "-m ionian.generate hints runs pages",
     "-m ionian.generate.proof_hints FILE": (
         "-m ionian.generate.proof_hints examples/protocols/fenced_lock_proof.py"
     ),

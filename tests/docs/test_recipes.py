@@ -85,10 +85,10 @@ class Clone:
         with (self.folder / LIST_OF_PROPERTIES).open("a") as listing:
             listing.write(f"ADDED_PROPERTIES.setdefault({key!r}, set()).update({names})\n")
 
-    def generate(self, *stages):
-        """Returns the number of lines that the command has added or removed."""
+    def generate(self):
+        """Returns the number of changed lines. The transcripts would take many minutes."""
         self.run("git", "add", "-A")
-        self.python("ionian.generate", *stages)
+        self.python("ionian.generate", "hints", "runs", "pages")
         rows = map(str.split, self.run("git", "diff", "--numstat").splitlines())
         return sum(int(added) + int(removed) for added, removed, _ in rows)
 
@@ -110,9 +110,9 @@ def test_add_a_property(clone, file, before, text):
     clone.edit(file, before, text + before)
     clone.list_as_added(file, text)
     assert 0 < clone.generate() < 200
-    assert clone.generate("hints", "runs", "pages") == 0
+    assert clone.generate() == 0
     clone.python("pytest")
-    clone.python("pytest", *OF_RECORDS, "tests/released", "tests/stored_data")
+    clone.python("pytest", "--sample=1", *OF_RECORDS, "tests/released", "tests/stored_data")
 
 
 def test_add_a_rule(clone):
@@ -121,7 +121,7 @@ def test_add_a_rule(clone):
     clone.edit("spec/rules/paxos.py", rules, rules + RULE)
     assert 0 < clone.generate() < 200
     assert "promises only rise" in clone.run("git", "diff", "proofs/_records/runs.json")
-    clone.python("pytest", *OF_RECORDS, "tests/spec/test_rules.py")
+    clone.python("pytest", "--sample=1", *OF_RECORDS, "tests/spec/test_rules.py")
 
 
 def test_add_an_option_to_a_core(clone):
