@@ -53,7 +53,7 @@ def test_z3_proves_paxos_for_any_cluster_size():
     assert "agreement" in {outcome.obligation.lemma for outcome in outcomes}
 
 
-def test_z3_proves_that_each_step_of_raft_preserves_a_lemma(brief_cross_check):
+def test_z3_proves_that_each_step_of_raft_preserves_a_lemma():
     """`ionian check raft` has the whole proof."""
     outcomes = prove(RaftProof, lemmas=("one_vote_per_term",)).proof.outcomes
     proved = {o.obligation.action for o in outcomes if o.discharged}

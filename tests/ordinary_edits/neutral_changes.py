@@ -4,7 +4,7 @@ import ast
 import re
 from dataclasses import asdict, dataclass, replace
 
-from tests.ordinary_edits.variants import ADDED
+from tests.ordinary_edits.answers import ADDED
 
 
 @dataclass(frozen=True)

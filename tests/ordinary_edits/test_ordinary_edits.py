@@ -1,18 +1,18 @@
 """Small variants, as users write them, get their true answers from the whole `ionian check`.
 
 `designs/` has ideas that a designer might try, and `regressions/` has edits of a kind that once got
-a wrong verdict, or none. To add a case, add a file whose docstring is as `variants.py` describes.
+a wrong verdict, or none. To add a case, add a file whose docstring is as `answers.py` describes.
 """
 
 import pytest
 
+from tests.ordinary_edits.answers import assert_right, check, family_of, names_in, read
 from tests.ordinary_edits.neutral_changes import (
     ADDITIONS,
     with_addition,
     with_class_name,
     with_other_container,
 )
-from tests.ordinary_edits.variants import assert_right, check, family_of, names_in, read
 
 pytestmark = pytest.mark.needs("limits")
 

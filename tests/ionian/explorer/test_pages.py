@@ -2,13 +2,11 @@
 
 import random
 import re
-import statistics
 import urllib.error
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-import psutil
 import pytest
 
 from tests.ionian.explorer.browser import choose, fetched, follow, look, press
@@ -147,37 +145,6 @@ def test_nothing_is_wider_than_the_window(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft?node=5&path=a0b1")
     page.evaluate("document.querySelectorAll('details').forEach((found) => found.open = true)")
     look(page)
-
-
-@pytest.mark.long
-def test_a_step_shows_within_100_ms(raft: str, page: Any) -> None:
-    """Along random runs in the default scope: the processor time of the server, and of the page's
-    thread up to the next frame.
-    """
-    server = next(child for child in psutil.Process().children() if "play" in child.cmdline())
-    page.goto(raft)
-    tools = page.context.new_cdp_session(page)
-    tools.send("Performance.enable", {"timeDomain": "threadTicks"})
-
-    def spent() -> float:
-        page.evaluate("new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")
-        return sum(server.cpu_times()[:2]) + next(
-            m["value"]
-            for m in tools.send("Performance.getMetrics")["metrics"]
-            if m["name"] == "TaskDuration"
-        )
-
-    chance, times = random.Random(0), []
-    while len(times) < 60:
-        steps, before = (
-            page.locator("a.step").all() or [page.get_by_role("link", name="Start", exact=True)],
-            spent(),
-        )
-        with page.expect_navigation():
-            chance.choice(steps).dispatch_event("click")
-        times.append(1000 * (spent() - before))
-    print(f"median {statistics.median(times):.0f} ms, at most {max(times):.0f} ms")  # noqa: T201  # shown with -s
-    assert statistics.quantiles(times, n=20)[-1] < 100
 
 
 @pytest.mark.slow

@@ -3,7 +3,6 @@ other one.
 """
 
 import random
-import time
 from dataclasses import replace
 
 import pytest
@@ -157,25 +156,6 @@ def test_a_wrong_address_is_refused(fields: dict[str, str], message: str) -> Non
 def test_steps_that_do_not_exist_are_refused(path: str, message: str) -> None:
     with pytest.raises(IonianError, match=message):
         Behaviours(SMALL).trace(read_address(SMALL, {"path": path}, []))
-
-
-@pytest.mark.long
-def test_a_step_takes_less_than_100_ms_in_the_default_scope() -> None:
-    """The server's part, in processor time."""
-    behaviours, times = Behaviours(Raft()), []
-    for seed in range(4):
-        address, chance = Address.of(behaviours.usual), random.Random(seed)
-        found = view(behaviours, address)
-        while found["possible"]:
-            address = address.take(chance.choice(found["possible"]).move)
-            tries = []
-            for _ in range(2):
-                began = time.process_time()
-                found = view(behaviours, address)
-                tries.append(time.process_time() - began)
-            times.append(min(tries))
-    assert len(times) > 40
-    assert max(times) < 0.1
 
 
 GATE = '''

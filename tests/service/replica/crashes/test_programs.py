@@ -11,7 +11,7 @@ from itertools import count
 import pytest
 
 from tests.service.replica.clusters import until, with_cluster
-from tests.service.replica.crashes.programs import PROGRAMS
+from tests.service.replica.crashes.users_programs import PROGRAMS
 
 ALL = (1, 2, 3)
 IN_CI = ("chat", "leaderboard")
