@@ -166,7 +166,7 @@ TABLE = (
     _unless_strict(
         Stage.BRANCHES,
         Cause.BRANCH_NEVER_RAN,
-        "[a branch of yours](../how-to/check-a-spec.md#see-which-lines-never-ran) never runs",
+        "a branch of yours never runs",
     ),
     _unless_strict(Stage.RECOVERY, Finding.NOT_COVERED, "no answer, as when the effort runs out"),
     _unless_strict(Stage.RECOVERY, Cause.OTHER_ENGINE, "the chosen engine cannot check it"),

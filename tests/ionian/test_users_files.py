@@ -283,6 +283,7 @@ DELETING = {
     "conformance/refactor_check/differential/loading.py": "a temporary folder",
     "service/replica/system/files.py": "test_the_folder_of_a_replica",
     "ionian/cli/implementations/run_real.py": "a temporary folder",
+    "ionian/cli/operations/serve.py": "the new file that the same call has begun",
     "ionian/cli/shared/watch.py": "Python's bytecode of a watched file",
     "ionian/platforms/own_files.py": "the tests above",
     "service/etcd/start/server.py": "two files that a start writes",
