@@ -2,7 +2,7 @@
 
 import pytest
 
-from ionian.checks.findings import CONTRADICTION
+from ionian.checks.conclusion import CONTRADICTION
 from ionian.cli.main import run
 from ionian.report.model_checking.cross_check import MISSED
 
