@@ -91,7 +91,9 @@ def pytest_addoption(parser):
 
 
 def pytest_configure(config):
-    if config.option.turn is not None and config.option.markexpr == "not long":
+    """A turn includes long cases, which the default of `-m` would omit."""
+    names_markers = any(word.startswith("-m") for word in config.invocation_params.args)
+    if config.option.turn is not None and not names_markers:
         config.option.markexpr = ""
 
 
