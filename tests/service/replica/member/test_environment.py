@@ -3,6 +3,7 @@
 import asyncio
 import sys
 import threading
+import time
 from dataclasses import dataclass
 from decimal import Decimal
 from uuid import UUID
@@ -119,7 +120,9 @@ def test_a_routine_snapshot_that_does_not_fit_stops_no_node(tmp_path, monkeypatc
     for start in range(2):
         with BlockingReplica(Journal(), folder=tmp_path, snapshot_bytes=50_000) as replica:
             replica.submit(bytes(100_000))
+            deadline = time.monotonic() + 30
             while replica.status().error is None:
+                assert time.monotonic() < deadline, "the snapshot has not failed"
                 replica.read(lambda _: None)
             assert "the last snapshot failed" in replica.status().error
             assert replica.submit("a") == 2 * start + 2
