@@ -90,10 +90,10 @@ def test_random_protocols(tmp_path):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("start", [10_000, 13_000])
+@pytest.mark.parametrize("start", range(10_000, 16_000, 500))
 def test_many_random_protocols(start, tmp_path):
     start = shifted(start)
-    agree_at_random(range(start, start + 3000), tmp_path)
+    agree_at_random(range(start, start + 500), tmp_path)
 
 
 @pytest.mark.slow
