@@ -218,7 +218,8 @@ def _passes_but_for(stage: Stage, found: Findings) -> bool:
 
 
 def _find_missed_branches(found: Findings, listener: Listener) -> None:
-    request, passed = found.request, [each for each in found.searches if each]
+    request = found.request
+    passed = [each for each in found.searches if each]
     seconds = MAX_SECONDS if request.strict else _SECONDS_FOR_BRANCHES
     try:
         with listener.stage():

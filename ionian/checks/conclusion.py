@@ -59,7 +59,9 @@ def status_with(outcomes: Mapping[Stage, Outcome], *, strict: bool) -> int:
 
 def conclusion(found: Findings) -> CheckResult:
     """The verdict on all that a check has found."""
-    request, searched, violated = found.request, found.searched, found.violated
+    request = found.request
+    searched = found.searched
+    violated = found.violated
     outcomes = outcomes_of(found)
     status = status_with(outcomes, strict=request.strict)
     is_stuck = any(each.alarm for each in found.recovery)

@@ -1,4 +1,4 @@
-"""Collects the evidence of a check. Each stage adds its own part, and judges nothing."""
+"""Collects the evidence of a check. Each stage adds its own part, and decides nothing."""
 
 from dataclasses import dataclass, field
 

@@ -39,7 +39,8 @@ def _of_settings(found: Findings) -> Outcome:
 
 
 def _of_scopes(found: Findings) -> Outcome:
-    searched, request = found.searched, found.request
+    searched = found.searched
+    request = found.request
     if searched.trace is not None:
         return Failed(Cause.VIOLATION)
     if searched.stopped:
