@@ -22,7 +22,7 @@ def stated_checksum(text: str) -> str | None:
 
 
 def is_unedited(text: str) -> bool:
-    """Whether a file is exactly as it was exported."""
+    """Whether a file is as it was exported."""
     return stated_checksum(text) == _checksum_of(text)
 
 
@@ -32,4 +32,5 @@ def without_checksum(text: str) -> str:
 
 
 def _checksum_of(text: str) -> str:
-    return hashlib.sha256(without_checksum(text).encode()).hexdigest()[:_DIGITS]
+    """An editor may add or remove line breaks at the end."""
+    return hashlib.sha256(without_checksum(text).rstrip().encode()).hexdigest()[:_DIGITS]

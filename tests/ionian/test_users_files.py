@@ -140,7 +140,7 @@ def test_an_unedited_export_leaves_no_copy(tmp_path):
     shutil.copytree(ROOT / "tests/data/stored/26ffad75/exported", tmp_path, dirs_exist_ok=True)
     assert export(tmp_path, "2") == 0
     for file in tmp_path.iterdir():
-        file.write_text(file.read_text(), encoding="utf-8-sig", newline="\r\n")
+        file.write_text(file.read_text().rstrip(), encoding="utf-8-sig", newline="\r\n")
     assert export(tmp_path, "3") == 0
     assert sorted(os.listdir(tmp_path)) == ["Consensus.cfg", "Consensus.tla"]
 

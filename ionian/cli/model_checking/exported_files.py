@@ -71,7 +71,8 @@ def _plan_for(file: Path, new: str) -> _Plan:
     if not has_contents(file):
         return _Plan.WRITE
     old = _text_of(file)
-    if is_unedited(old) or old.replace(_FORMER_MARK, "") == without_checksum(new):
+    is_the_same = old.replace(_FORMER_MARK, "").rstrip() == without_checksum(new).rstrip()
+    if is_unedited(old) or is_the_same:
         return _Plan.WRITE
     if stated_checksum(old) is None or insists("--output", file.parent):
         return _Plan.COPY_AND_WRITE

@@ -19,6 +19,8 @@ _KEYS_OF_RESULTS = (
     {"topology", "figures"},
 )
 
+_BYTE_ORDER_MARK = rb"(?:\xef\xbb\xbf)?"
+_RUN_AS_WRITTEN = FileKind(beginning=rb'\{"#meta": \{"format": "ITF", .*?, found by Ionian"')
 _SVG_OF_MATPLOTLIB = FileKind(beginning=rb"<\?xml")
 _TITLE_OF_PLOT = b": simulated latency in milliseconds; bars to p50"
 _PNG_OF_PLOT = FileKind(
@@ -69,6 +71,15 @@ def _wraps_a_result(document: object) -> bool:
     return False
 
 
+def _has_run(path: Path) -> bool:
+    if _RUN_AS_WRITTEN.includes(path):  # even if it breaks off
+        return True
+    match json_in(path):
+        case {"#meta": {"format": "ITF", "description": str(description)}}:
+            return description.endswith(", found by Ionian")
+    return False
+
+
 def _are_grades(document: object) -> bool:
     match document:
         case {"lab": _, "seed": _, "submissions": list()}:
@@ -90,12 +101,12 @@ def _has_plot(path: Path) -> bool:
 
 
 def _beginning_with(name: str, pattern: bytes) -> OutputKind:
-    return OutputKind(name, FileKind(beginning=pattern).includes)
+    return OutputKind(name, FileKind(beginning=rb"%b(?:%b)" % (_BYTE_ORDER_MARK, pattern)).includes)
 
 
 RESULT = OutputKind("a result", _has_result)
 PLOT = OutputKind("a plot", _has_plot)
-RUN = _beginning_with("a saved run", rb'\{"#meta": \{"format": "ITF", .*?, found by Ionian"')
+RUN = OutputKind("a saved run", _has_run)
 PAGE = _beginning_with("a page", rb"<!doctype html>\n(.*\n){0,20}<title>Ionian</title>\n<style>")
 GRAPH = _beginning_with("a graph", rb"<svg (.*\n){1,20}.*: each lemma, and the lemmas that it ")
 
@@ -103,7 +114,7 @@ GRADES_AS_JSON = OutputKind("a list of grades", lambda path: _are_grades(json_in
 GRADES_AS_CSV = _beginning_with(
     "a table of grades",
     # A spreadsheet that saves the table drops these quotes, so a teacher's edits are kept.
-    rb'(\xef\xbb\xbf)?"submission",("[\w-]+",)+"stages passed","first failure"\n',
+    rb'"submission",("[\w-]+",)+"stages passed","first failure"\n',
 )
 
 # Histories and traces do not name their author, so only their exact layout tells them from those

@@ -224,3 +224,15 @@ def test_a_result_is_replaced_in_any_layout_although_it_quotes_an_operation(enco
     result = {"format_version": 1, "trace": [WRITE], "version": "0.10.0"}
     Path("result").write_text(json.dumps(result), encoding)
     assert kinds_that_replace(Path("result")) == ["RESULT"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_a_run_is_replaced_in_any_layout(encoding):
+    rule = ["--without", "keep the promise", "--engine", "interpreter", "--ballots", "2"]
+    assert run(["check", "paxos", *rule, "--itf", "run", "--html", "page"]) == 1
+    saved = json.loads(Path("run").read_text("utf-8"))
+    Path("run").write_text(json.dumps(saved, indent=2, sort_keys=True), encoding)
+    assert kinds_that_replace(Path("run")) == ["RUN"]
+    Path("page").write_text(Path("page").read_text("utf-8"), "utf-8-sig")
+    assert kinds_that_replace(Path("page")) == ["PAGE"]
