@@ -72,8 +72,9 @@ def test_a_plain_scope_refutes_the_edit(name, load_spec):
 def test_no_earlier_scope_does(name, load_spec, capsys, monkeypatch):
     monkeypatch.setenv("COLUMNS", "1000")
     text, scope = DESIGNS[name]
-    assert run(["check", f"{load_spec(text).__file__}:Design", "--no-broken-lemmas"]) == 1
-    (origin,) = [line for line in capsys.readouterr().out.splitlines() if "Design --" in line][1:]
+    design = f"{load_spec(text).__file__}:Design"
+    assert run(["check", design, "--no-broken-lemmas"]) == 1
+    (origin,) = re.findall(r"^\S+:Design (--.*)", capsys.readouterr().out, re.MULTILINE)
     sizes = re.findall(r"--(\w+?)s? (\d+)", origin)
     assert {name: int(size) for name, size in sizes} == scope.sizes
 
