@@ -74,7 +74,8 @@ def test_no_earlier_scope_does(name, load_spec, capsys, monkeypatch):
     text, scope = DESIGNS[name]
     design = f"{load_spec(text).__file__}:Design"
     assert run(["check", design, "--no-broken-lemmas"]) == 1
-    (origin,) = re.findall(r"^\S+:Design (--.*)", capsys.readouterr().out, re.MULTILINE)
+    # The first line of the report may have the sizes that all scopes share.
+    *_, origin = re.findall(r"^\S+:Design (--.*)", capsys.readouterr().out, re.MULTILINE)
     sizes = re.findall(r"--(\w+?)s? (\d+)", origin)
     assert {name: int(size) for name, size in sizes} == scope.sizes
 
