@@ -133,14 +133,15 @@ def test_without_its_variant_or_a_function_the_code_diverges(clone):
 def test_a_comparison_with_the_revision_uses_the_variant(clone):
     """Only the variant explains these runs. An edit of it must not find them in the cache."""
     git = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com"]
-    for words in (["init", "-q"], ["add", "impl"], ["commit", "-q", "-m", "Before"]):
+    git_apply(clone, example=OF_PAXOS)
+    for words in (["init", "-q"], ["add", "impl"], ["commit", "-q", "-m", "Skip phase 1"]):
         subprocess.run([*git, *words], cwd=clone, check=True)
-    git_apply(clone)
-    subprocess.run([*git, "commit", "-q", "-a", "-m", "After"], cwd=clone, check=True)
-    command = "refine impl raft --against HEAD --set follower_commit=true --nodes 3 --seed 2"
-    command += f" --variant {EXAMPLE}/variant.py"
-    assert ionian(clone, command).returncode == 0
-    file = clone / EXAMPLE / "variant.py"
+    command = "refine impl paxos --against HEAD --nodes 3 --seeds 1"
+    command += f" --variant {OF_PAXOS}/variant.py"
+    done = ionian(clone, command)
+    assert (done.returncode, "proved for" in done.stdout) == (0, True), done.stdout
+    file = clone / OF_PAXOS / "variant.py"
     source = file.read_text(encoding="utf-8")
-    file.write_text(source.replace('@explains("commit_index")', ""), encoding="utf-8")
-    assert ionian(clone, command).returncode == 1
+    file.write_text(source.replace("if b == 0:", "if b == 1:"), encoding="utf-8")
+    done = ionian(clone, command)
+    assert (done.returncode, "DIVERGES" in done.stdout) == (1, True), done.stdout

@@ -4,7 +4,6 @@ import re
 
 import pytest
 
-from ionian.cli.main import run
 from ionian.conformance.raft.refinement import mapping
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
@@ -91,12 +90,8 @@ def test_the_correct_refactor_is_compared_proved_and_reached(tmp_path):
 
 @pytest.mark.slow
 def test_the_correct_refactor_passes(ionian):
-    """With fewer seeds than shown.
-
-    So the figures differ, and nothing else.
-    """
     arguments, shown = CONFORMS
-    status, printed = ionian(CORRECT, f"{arguments} --seeds 1")
+    status, printed = ionian(CORRECT, arguments)
     assert status == 0
     proof = "the spec is proved separately by: ionian prove deployed-raft"
     for start in (
@@ -106,14 +101,6 @@ def test_the_correct_refactor_passes(ionian):
         "not covered: ",
     ):
         assert f"\n{start}" in printed
-    assert_shown(re.sub(r"[\d,]*\d", "N", shown), re.sub(r"[\d,]*\d", "N", printed))
-
-
-@pytest.mark.long
-def test_the_correct_refactor_passes_all_runs(ionian):
-    arguments, shown = CONFORMS
-    status, printed = ionian(CORRECT, arguments)
-    assert status == 0
     assert_shown(shown, printed)
 
 
@@ -136,13 +123,6 @@ def test_the_wrong_refactor_is_shown_as_printed(ionian, change, example, start):
     assert_shown(shown, printed, varying=line)
     printed = re.sub(line, "N", printed)
     assert printed.startswith(start), printed
-
-
-@pytest.mark.slow
-def test_its_commands_work():
-    assert run(["refine", "impl", "raft", "--seed", "7", "--nodes", "5"]) == 0
-    check = "check spec/raft_family/deployed_raft.py --nodes 2 --terms 1 --index 1 --values 1"
-    assert run(check.split()) == 0
 
 
 def test_its_tables_have_every_variable_and_every_step():

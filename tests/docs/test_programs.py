@@ -72,6 +72,8 @@ EXTRAS = {
     "-m website": ("sphinx", "website"),
 }
 """For a part of a command: the module that it needs, and the extra that has it."""
+FEW_FILES = "tests/test_reference.py tests/docs/test_tutorials.py tests/proofs/code/test_mutants.py"
+"""A selection without a path must find a test in these. To collect all takes half a minute."""
 NO_TLC = f"set {JAR} to the path of tla2tools.jar to run TLC"
 
 
@@ -115,6 +117,7 @@ def test_a_program_works(program, checkout):
 @pytest.mark.parametrize("selection", SELECTIONS)
 def test_a_choice_of_tests_finds_some(selection):
     command = [sys.executable, "-m", "pytest", "--collect-only", "-q", *shlex.split(selection)]
+    command += ["-o", f"testpaths={FEW_FILES}"]
     assert "::test_" in subprocess.check_output(command, cwd=ROOT, text=True)
 
 

@@ -44,12 +44,14 @@ def test_one_call_of_one_refactor(tmp_path):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seeds", [range(4), range(4, 7), range(7, 10)], ids=str)
-def test_all_calls_of_further_refactors(seeds, tmp_path):
-    """Each seed takes eight proofs, so all ten would exceed the time limit of one test."""
-    roles = "acceptor", "proposer", "learner"
-    cases = map(drawn, shifted(seeds))
-    verdicts = {each for case in cases for each in _verdicts(case, tmp_path, *roles)}
+@pytest.mark.parametrize("seed", range(10))
+def test_all_calls_of_further_refactors(seed, tmp_path):
+    """Each seed takes eight proofs, so another follows only until both kinds of verdict occur."""
+    verdicts = set()
+    for case in map(drawn, shifted(range(seed, 40, 10))):
+        verdicts.update(_verdicts(case, tmp_path, "acceptor", "proposer", "learner"))
+        if verdicts > {PASSED}:
+            break
     assert verdicts > {PASSED}
 
 
