@@ -4,11 +4,9 @@ import json
 import re
 from pathlib import Path
 
-import click
 import pytest
 
 from benchmarks.latency import PAGE, PICTURE, TRANSCRIPT, transcript
-from ionian.cli.implementations.latency import latency
 from ionian.cli.main import run
 from ionian.impl.latency.topology import shipped
 from tests.docs.pages import section
@@ -50,12 +48,6 @@ def test_the_command_for_json_and_a_picture_runs(
     keys = section("reference/cli.md", "JSON")
     row = "".join(re.findall(r"^- `(?:clusters|figures)`: .*(?:\n  .*)*", keys, flags=re.MULTILINE))
     assert fields | {"clusters", "figures"} == set(re.findall(r"`(\w+)`", row))
-
-
-def test_all_options_are_listed() -> None:
-    options = [p.opts for p in latency.params if isinstance(p, click.Option) and not p.hidden]
-    named = set(re.findall(r"--[\w-]+", section("reference/cli.md", "ionian latency")))
-    assert [names for names in options if named.isdisjoint(names)] == []
 
 
 def test_links_and_files_lead_somewhere() -> None:

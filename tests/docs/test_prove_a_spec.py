@@ -23,6 +23,7 @@ SPEC = (DOCS / "two_phase_commit.py").read_text(encoding="utf-8")
 DOCUMENT = outside("how-to/prove-a-spec.md", "Prove liveness", "Check a proof with another solver")
 BEGIN, DECISION, VOTES = re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 SUGGESTED, NONE, ALL, RULES = re.findall(r"```text\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+OPEN = re.compile(r"^open: .*", re.MULTILINE)
 
 Load = Callable[[str], ModuleType]
 
@@ -36,28 +37,15 @@ def proof(load_spec: Load, *blocks: str) -> type[Protocol]:
     return found
 
 
-def obligations(protocol: type[Protocol], without: str = "") -> tuple[int, list[str]]:
+def obligations(protocol: type[Protocol]) -> tuple[int, list[str]]:
     """How many there are, and the open ones as the document writes them."""
-    prover = Prover(protocol, frozenset({without} - {""}), Limits())
+    prover = Prover(protocol, frozenset(), Limits())
     found = [prover.discharge(o) for o in obligations_of(protocol)]
     return len(found), [
         f"open: {d.obligation.action} does not preserve {d.obligation.lemma}"
         for d in found
         if d.result != "unsat"
     ]
-
-
-@pytest.mark.parametrize(
-    ("blocks", "shown"),
-    [((BEGIN,), NONE), ((BEGIN, DECISION, VOTES), ALL)],
-    ids=["none", "all"],
-)
-def test_the_obligations_shown_are_open_and_no_others(
-    load_spec: Load, blocks: tuple[str, ...], shown: str
-) -> None:
-    count, still_open = obligations(proof(load_spec, *blocks))
-    assert re.findall(r"^open: .*$", shown, flags=re.MULTILINE) == still_open
-    assert f"{count - len(still_open)} of {count} obligations proved by z3 " in shown
 
 
 def test_the_lemmas_on_the_decision_alone_leave_two_obligations_open(load_spec: Load) -> None:
@@ -89,16 +77,10 @@ def test_the_reports_are_printed_as_shown(
 ) -> None:
     file = inspect.getfile(proof(load_spec, *blocks))
     assert run(["prove", f"{file}:TwoPhaseCommitProof", "--workers", "1"]) == status
-    excerpt = stable(shown[shown.index(" obligations proved") :])
-    assert_shown(f"...\n{excerpt}...\n", stable(capsys.readouterr().out))
-
-
-def test_without_a_rule_the_obligations_shown_are_open(load_spec: Load) -> None:
-    rule = "a vote is a promise"
-    shown = RULES.split(f'--without "{rule}"\n')[1].split("$ ")[0]
-    _, still_open = obligations(proof(load_spec, BEGIN, DECISION, VOTES), rule.replace(" ", "-"))
-    assert shown.split("\n")[: len(still_open)] == still_open
-    assert still_open
+    printed = capsys.readouterr().out
+    excerpt = stable(re.search(r"\d+ of \d+ obligations proved.*", shown, re.DOTALL)[0])
+    assert_shown(f"...\n{excerpt}...\n", stable(printed))
+    assert OPEN.findall(printed) == OPEN.findall(shown)
 
 
 @pytest.mark.slow
@@ -109,6 +91,7 @@ def test_without_a_rule_the_command_prints_what_is_shown(load_spec: Load, capsys
     assert run([*shlex.split(command), "--workers", "1"]) == 3
     printed = capsys.readouterr().out
     assert shown.strip() in printed
+    assert OPEN.findall(printed) == OPEN.findall(shown) != []
     assert "--suggest" not in printed, "no lemma replaces a rule"
 
 

@@ -4,6 +4,7 @@ import importlib
 import inspect
 import re
 
+import click
 import pytest
 
 import ionian
@@ -15,7 +16,7 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.tla import export
 from ionian.model_check.traces.validate import check_trace
 from ionian.spec.abstract.consensus import Consensus
-from tests.docs.pages import DOCS, text_of
+from tests.docs.pages import DOCS, section, text_of
 from tests.json_commands import JSON_COMMANDS, json_of
 from tests.released.manual import RECORD
 
@@ -34,6 +35,15 @@ def table(page, heading):
 def test_the_page_of_commands_is_current():
     is_current = reference.current(CLI) == CLI
     assert is_current, "run: python -m ionian.generate"
+
+
+def test_the_section_of_each_command_names_its_options():
+    commands = dict(reference.commands())
+    assert len(commands) > 15
+    for name, command in commands.items():
+        named = set(re.findall(r"-[\w-]+", section("reference/cli.md", f"ionian {name}")))
+        options = [p.opts for p in command.params if isinstance(p, click.Option) and not p.hidden]
+        assert [names for names in options if named.isdisjoint(names)] == [], name
 
 
 def test_each_verdict_is_beside_its_status():
