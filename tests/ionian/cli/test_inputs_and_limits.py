@@ -168,13 +168,6 @@ def test_the_output_is_utf8_despite_the_encoding_of_windows():
     assert "│" in done.stdout.decode("utf-8")
 
 
-def test_a_closed_pipe_is_no_violation():
-    reader, writer = os.pipe()
-    os.close(reader)
-    with os.fdopen(writer, "wb") as closed:
-        assert _replay(stdout=closed).returncode == 3
-
-
 @pytest.mark.needs("linux")
 def test_a_full_disk_is_no_internal_error():
     with Path("/dev/full").open("wb") as full:

@@ -112,18 +112,6 @@ def test_the_witness_of_a_level_is_true_at_its_goal_and_not_at_its_start(spec, n
         assert asking.holds(claim, run.states[-1]) is not expected
 
 
-@pytest.mark.parametrize(
-    ("number", "captions"),
-    [
-        (6, ("n1 → n2 RequestVote, term 2",)),
-        (7, ("n1 restarts", "n1 starts an election in term 2")),
-    ],
-)
-def test_no_note_contradicts_the_cards(number, captions):
-    task, address = played(Raft, number, captions)
-    assert standing(task, GAMES[Raft].behaviours, address).dead_end == ""
-
-
 @pytest.mark.long
 def test_show_me_how_finds_a_win_that_breaks_no_property():
     """n2 sends v2 and restarts before n1 commits, so no leader ever lacks a committed entry."""

@@ -191,6 +191,8 @@ RUNS = {
         ("n1 → n2 RequestVote, term 2", "n1 → n3 RequestVote, term 2"),
         "You need two candidates",
     ),
+    "6: only one hears of term 2": (6, ("n1 → n2 RequestVote, term 2",), ""),
+    "7: n1 begins again": (7, ("n1 restarts", "n1 starts an election in term 2"), ""),
     "9: n1 gets v2": (9, ("n2 → n1 AppendEntries, term 2: v2",), "n2 has replaced v1"),
     "9: n2 restarts": (9, ("n2 restarts",), "n2 is a follower now"),
     "10: n1 restarts": (10, ("n1 restarts",), "n1 is a follower now"),
@@ -203,6 +205,7 @@ def test_a_run_wins_or_is_told_why_it_cannot(number, captions, dead_end):
     found = standing(task, GAMES[Raft].behaviours, address)
     assert found.is_done == (dead_end is None)
     assert found.dead_end.startswith(dead_end or "")
+    assert bool(found.dead_end) == bool(dead_end)
 
 
 def test_show_me_how_avoids_the_value_that_n2_has():

@@ -1,29 +1,24 @@
 """A broken property leads to its lemmas, and a run shows which lemma became false first."""
 
 import re
-from dataclasses import replace
 
 import pytest
 
 from ionian import Protocol, Scope, Set, Sort, action, check, invariant, lemma, require
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
-from ionian.explorer.game.play import Game, take_captions
 from ionian.explorer.lemmas import Lemmas
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 from tests.ionian.explorer.browser import follow, look, search
-from tests.ionian.explorer.solutions import SOLUTIONS
+from tests.ionian.explorer.solutions import GAMES, SOLUTIONS, played
 
 
 def solved(number):
     """The address at the end of a level's solution, without its rule."""
-    task, behaviours = Game(Raft()).task(number), Behaviours(Raft())
-    trace = behaviours.trace(task.start)
-    root = replace(task.start, path=(), at=0, without=(task.rule,))
-    start = behaviours.address_of(root, trace.initial, (step for step, _ in trace.steps))
-    return behaviours, take_captions(behaviours, start, tuple(SOLUTIONS[number - 1]))
+    _, address = played(Raft, number, tuple(SOLUTIONS[number - 1]))
+    return GAMES[Raft].behaviours, address
 
 
 @pytest.mark.slow

@@ -1,6 +1,5 @@
 """Quorums and other settings in links. These pages need neither a server nor a browser."""
 
-import asyncio
 import html
 import json
 import re
@@ -10,20 +9,16 @@ import pytest
 from ionian.cli.main import run
 from ionian.explorer.site import Site
 from ionian.explorer.uploads import Upload
-from ionian.explorer.versions import Asked
 from ionian.spec.paxos import Paxos
 from ionian.spec.quorums import weighted
+from tests.ionian.explorer.site_in_process import get
 from tests.ionian.explorer.test_steps import GATE
 
 
 def visit(site, link):
     """The status and the text of the page to which a link leads."""
-    path, _, query = link.partition("?")
-    scope = {"type": "http", "method": "GET", "path": path, "headers": []}
-    answer = asyncio.run(site.answer(Asked({**scope, "query_string": query.encode()}, b"")))
-    if answer.status == 303:
-        return visit(site, answer.headers["location"])
-    return answer.status, html.unescape(answer.body.decode())
+    status, body = get(site, link)
+    return status, html.unescape(body)
 
 
 def link_in(text, name):

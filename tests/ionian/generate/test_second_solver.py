@@ -25,22 +25,11 @@ def read_back(text: str) -> z3.CheckSatResult:
 
 
 @pytest.mark.slow
-def test_paxos_read_back():
-    """Every query of Paxos is a complete script that Z3 finds unsatisfiable."""
-    prover, known = Prover(PaxosProof, frozenset(), Limits()), supports(PaxosProof)
-    for obligation in prover.encoding.obligations:
-        for query, support in zip(
-            prover.encoding.queries(obligation), known[obligation], strict=True
-        ):
-            assert read_back(script(prover, query, support)) == z3.unsat
-
-
-@pytest.mark.slow
-def test_raft_read_back():
-    """Enumerations and sequences too: one action of Raft."""
-    prover, known = Prover(RaftProof, frozenset(), Limits()), supports(RaftProof)
-    obligations = [o for o in prover.encoding.obligations if o.action == "client_request"]
-    for obligation in obligations:
+@pytest.mark.parametrize(("proof", "action"), [(PaxosProof, None), (RaftProof, "client_request")])
+def test_each_query_is_a_complete_script_that_z3_refutes(proof, action):
+    """All of Paxos, and one action of Raft, which has enumerations and sequences too."""
+    prover, known = Prover(proof, frozenset(), Limits()), supports(proof)
+    for obligation in (o for o in prover.encoding.obligations if action in (None, o.action)):
         for query, support in zip(
             prover.encoding.queries(obligation), known[obligation], strict=True
         ):

@@ -12,6 +12,7 @@ from rich.console import Console
 
 from ionian.cli import main
 from ionian.platforms.standard_output import is_closed_pipe
+from tests.docs.pages import DOCS
 
 
 class Failing(io.RawIOBase):
@@ -100,7 +101,9 @@ def test_a_closed_standard_error_does_not_look_like_a_violation(failing):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("words", [["--help"], ["list"], ["why", "Log Matching"]])
+@pytest.mark.parametrize(
+    "words", [["--help"], ["list"], ["why", "Log Matching"], ["replay", DOCS / "figure-8.itf.json"]]
+)
 def test_a_real_pipe_whose_reader_has_ended(words):
     reading, writing = os.pipe()
     os.close(reading)

@@ -45,6 +45,9 @@ OPERATIONS = [
     '{"msg": "{\\"op\\": \\"write\\", \\"val\\": 2}"}',
     '{"ClientId": 3, "Input": [1, 2], "Call": 2, "Output": null, "Return": 3}',
     '{"who": 3, "what": "write", "with": [2], "since": 2, "until": 3}',
+    '{"c": 1, "o": "w", "v": 2}',
+    '{"client": 2, "op": "del", "key": "x", "start": 2, "end": 3}',
+    '{"test": "partitions", "nodes": 3}',  # among bare operations, any object may be one
     "{Client:3 Op:write Args:[2] Start:2 End:3}",
     '<op client="3" kind="write" value="2"/>',
     "3,write,2,2,3,ok",

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from tests.model_check.histories.commands import linearize, op
-from tests.model_check.histories.test_no_guesses import EVENTS, JEPSEN, around, text_of
+from tests.model_check.histories.test_no_guesses import EVENTS, around, text_of
 
 FORMATS = {
     "ionian": [op(1, "write", [1], 0), op("alice", "read", [], 4, result=1)],
@@ -31,21 +31,6 @@ def status(folder, operations, other):
     }
     assert len(found) == 1
     return found.pop()
-
-
-@pytest.mark.parametrize("form", ["ionian", *JEPSEN])
-@pytest.mark.parametrize(
-    "line",
-    [
-        json.dumps(UNKNOWN),
-        '{"client": 2, "op": "del", "key": "x", "start": 2, "end": 3}',
-        '{"test": "partitions", "nodes": 3}',
-    ],
-)
-def test_an_object_without_a_marker_is_an_error(form, line, tmp_path):
-    answer = linearize(tmp_path, around(line, form))
-    assert answer.status == 2
-    assert f"history:{2 if form == 'ionian' else 3}: " in answer.said
 
 
 @pytest.mark.parametrize("form", FORMATS)

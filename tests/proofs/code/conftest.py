@@ -10,6 +10,13 @@ def own_cache(tmp_path, monkeypatch):
 
 
 @pytest.fixture
+def copy(tmp_path):
+    from tests.conformance.refactor_check.repositories import Repository
+
+    return Repository(tmp_path / "copy")
+
+
+@pytest.fixture
 def unshortened_counterexamples(request, monkeypatch):
     """For a test that reads no report. To drop needless inputs takes a third of a refutation."""
     from ionian.model_check.prove_code.proving.results import Counterexample

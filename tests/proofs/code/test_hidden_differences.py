@@ -46,11 +46,6 @@ class Stats:
     count: int = 0
 
 
-@pytest.fixture(autouse=True)
-def own_cache(tmp_path, monkeypatch):
-    monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path))
-
-
 @pytest.fixture
 def path():
     with running(found := next(Search(30, "").paths())):

@@ -12,16 +12,11 @@ from ionian.checks.code_proofs import prove_code
 from ionian.conformance.proof_sources import sources_of
 from ionian.model_check.prove_code.proving.obligations import Settings
 from ionian.model_check.prove_code.proving.trusted_files import trusted_files
-from tests.conformance.refactor_check.repositories import ROOT, Repository
+from tests.conformance.refactor_check.repositories import ROOT
 from tests.tiers import long_except
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 AGAINST = "refine impl paxos --against HEAD --seeds 1 --workers 1"
-
-
-@pytest.fixture
-def copy(tmp_path):
-    return Repository(tmp_path / "copy")
 
 
 def json_of(copy, command):

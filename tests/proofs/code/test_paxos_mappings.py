@@ -5,6 +5,7 @@ import pytest
 from ionian.checks.code_proofs import prove_code
 from ionian.model_check.prove_code.proving.obligations import Settings
 from tests.proofs.code.editing import Edit, edited
+from tests.proofs.code.test_variants import line
 
 pytestmark = [pytest.mark.inside, pytest.mark.long]
 HEAD = """
@@ -42,18 +43,13 @@ def prove(folder, functions, call, head=HEAD):
     return prove_code("paxos", 0, Settings(calls=(call,)), variant=str(folder / "opening.py"))
 
 
-def steps_of(proof):
-    assert proof.refuted is not None, proof.doubts
-    return dict(proof.refuted.counterexample.lines)["steps"]
-
-
 def test_a_step_before_the_handler_is_proved_only_there_and_hides_nothing(tmp_path):
     call = "acceptor, Prepare"
     assert prove(tmp_path, OPENS, call).verdict == "partly_proved"
     late = prove(tmp_path, OPENS.replace("True", "False"), call)
-    assert steps_of(late) == "the spec takes phase_1b"
+    assert line(late, "steps") == "the spec takes phase_1b"
     with edited(Edit("paxos.acceptor", "message.ballot < max_bal", "False")):
-        assert steps_of(prove(tmp_path, OPENS, call)) == "the spec takes open, then phase_1b"
+        assert line(prove(tmp_path, OPENS, call), "steps") == "the spec takes open, then phase_1b"
 
 
 @pytest.mark.parametrize(

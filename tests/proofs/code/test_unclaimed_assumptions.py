@@ -6,7 +6,6 @@ import pytest
 
 from ionian.model_check.prove_code.shapes import Outbox
 from ionian.proofs.code.paxos import fields
-from tests.conformance.refactor_check.repositories import Repository
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
@@ -25,11 +24,6 @@ name, nodes, *calls = sys.argv[1:]
 proof = prove_calls(name, *calls, nodes=int(nodes))
 print(len(proof.proved), [d.reason for d in proof.doubts], [o.failed_claim for o in proof.outcomes])
 """
-
-
-@pytest.fixture
-def copy(tmp_path):
-    return Repository(tmp_path / "copy")
 
 
 def failed_claim(name, call, nodes):

@@ -4,7 +4,6 @@ import re
 
 import pytest
 
-from tests.conformance.refactor_check.repositories import Repository
 from tests.tiers import long_except
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
@@ -12,11 +11,6 @@ pytestmark = [pytest.mark.inside, pytest.mark.slow]
 PROVED = "PARTLY PROVED"
 PROPOSER = "impl/paxos/proposer.py"
 PROGRESS = "impl/raft/progress.py"
-
-
-@pytest.fixture
-def copy(tmp_path):
-    return Repository(tmp_path / "copy")
 
 
 def substitute(copy, core, pattern, new):

@@ -109,3 +109,13 @@ def in_virtual_time(test):
 
     plain.__signature__ = inspect.Signature(list(inspect.signature(test).parameters.values())[1:])
     return plain
+
+
+@in_virtual_time
+async def play(virtual, kind, seed):
+    """Play a generated scenario. A failure shows its last events."""
+    try:
+        await kind(virtual, seed).play()
+    except Exception as error:
+        error.add_note("\n".join(virtual.world.story[-60:]))
+        raise

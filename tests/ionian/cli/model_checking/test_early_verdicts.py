@@ -10,29 +10,12 @@ import pytest
 from ionian.cli.main import run
 from ionian.impl.raft.state import State
 from ionian.platforms import progress
+from tests.ionian.cli.shared.test_watch import LAMP
 
 pytestmark = pytest.mark.inside
 
 ETCD = Path(__file__).parents[3] / "data" / "etcd"
 WRONG_TRACE = ETCD / "bad-leader-minority-line108.ndjson.gz"
-SPEC = """
-from ionian import *
-
-class Lamp(Protocol):
-    default_scope = Scope()
-    on: bool
-
-    def init(self) -> None:
-        self.on = False
-
-    @action
-    def press(self) -> None:
-        self.on = not self.on
-
-    @invariant
-    def dark(self) -> bool:
-        return not self.on
-"""
 EXPLAINING = "ionian.model_check.shared.explaining.explain:narrow"
 
 
@@ -76,7 +59,7 @@ def before(monkeypatch, capsys):
 )
 def test_a_spec(before, slow, words, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    Path("lamp.py").write_text(SPEC)
+    Path("lamp.py").write_text(LAMP.format(pressed="not self.on"))
     command, *options = words.split()
     status, early, report = before(slow, [command, "lamp.py", *options])
     assert (status, early) == (1, "VIOLATED  dark; the report follows")

@@ -13,10 +13,11 @@ import pytest
 from ionian.cli.main import run
 from tests.terminal import ROOT
 
-BASE = """
-from ionian import Protocol, action, invariant
+LAMP = """
+from ionian import Protocol, Scope, action, invariant
 
 class Lamp(Protocol):
+    default_scope = Scope()
     on: bool
 
     def init(self) -> None:
@@ -24,7 +25,7 @@ class Lamp(Protocol):
 
     @action
     def press(self) -> None:
-        self.on = False
+        self.on = {pressed}
 
     @invariant
     def dark(self) -> bool:
@@ -43,7 +44,7 @@ def save(file: Path, text: str) -> None:
 @pytest.mark.slow
 def test_each_save_is_checked(tmp_path):
     base, mine = tmp_path / "base.py", tmp_path / "mine.py"
-    save(base, BASE)
+    save(base, LAMP.format(pressed="False"))
     save(mine, "class (")
     other = tmp_path / "__pycache__" / "base.txt"
     other.parent.mkdir()
@@ -66,7 +67,7 @@ def test_each_save_is_checked(tmp_path):
             assert "syntax error" in answer()
             save(mine, "from base import Lamp\n\nclass Mine(Lamp):\n    pass\n")
             assert "HOLDS" in answer()
-            save(base, BASE.replace("False\n\n    @inv", "True \n\n    @inv"))
+            save(base, LAMP.format(pressed="True "))
             assert "VIOLATED  dark after 1 step" in answer()
         finally:
             guard.cancel()

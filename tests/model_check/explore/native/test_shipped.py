@@ -41,14 +41,14 @@ def test_etcd_raft_from_deep_states():
     uncompiled("etcd")
 
 
+@pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetry"])
 @pytest.mark.parametrize(
-    ("cls", "symmetry"),
-    [(Paxos, False), (Paxos, True), pytest.param(Raft, True, marks=pytest.mark.long)],
-    ids=lambda x: getattr(x, "__name__", str(x)),
+    ("cls", "scope", "depth"),
+    [pytest.param(*case, marks=() if case[1] is PAXOS else pytest.mark.long) for case in SMALL],
+    ids=lambda x: getattr(x, "__name__", None),
 )
-def test_compiled(cls, symmetry):
-    _, scope, depth = next(s for s in SMALL if s[0] is cls)
-    compare(cls(fitting(cls, scope)), Options(symmetry=symmetry, max_depth=depth), workers=(1, 2))
+def test_compiled(cls, scope, depth, symmetry):
+    compare(cls(fitting(cls, scope)), Options(max_depth=depth, symmetry=symmetry), workers=(1, 2))
 
 
 def test_each_rule_of_paxos():
@@ -75,15 +75,6 @@ def test_chosen_properties():
     protocol = Paxos(PAXOS, without=("one value per ballot",))
     for properties in ((), ("agreement",), ("stability",), ("validity", "type_invariant")):
         compare(protocol, Options(properties=properties, max_depth=5))
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetry"])
-@pytest.mark.parametrize(
-    ("cls", "scope", "depth"), SMALL, ids=lambda x: getattr(x, "__name__", None)
-)
-def test_whole_space_long(cls, scope, depth, symmetry):
-    compare(cls(fitting(cls, scope)), Options(max_depth=depth, symmetry=symmetry), workers=(1, 2))
 
 
 @pytest.mark.long

@@ -16,6 +16,7 @@ from ionian.model_check.simulation import compiled_walks as walker
 from ionian.spec.language import Scope, SpecError
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
+from tests.model_check.explore.test_interpreter import Careless
 
 PAXOS = Scope(acceptor=3, ballot=2, value=2)
 # That of the walks in README.md, so that they share a program.
@@ -79,10 +80,8 @@ def test_the_end_of_memory_ends_the_walks(monkeypatch):
     assert result.steps > 0
 
 
-def test_an_undefined_expression_is_worded_by_the_interpreter(tmp_path):
-    from careless import careless
-
+def test_an_undefined_expression_is_worded_by_the_interpreter():
     with pytest.raises(
         SpecError, match=r"step compare\(c=c1, x=0\) is undefined: `require\(self.top\[c\] < x\)`"
     ):
-        compiled_walks.walk(careless(tmp_path), Task())
+        compiled_walks.walk(Careless(Scope(cell=2, level=2)), Task())

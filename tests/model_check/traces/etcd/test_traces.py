@@ -20,6 +20,7 @@ from ionian.model_check.traces.validate import check_trace
 from ionian.model_check.traces.verdict import TraceMismatch
 from ionian.spec.raft_family.etcd_raft.records import Node
 from tests.model_check.traces.etcd.falsified_traces import falsified_line
+from tests.model_check.traces.ionian.expecting import JSON_KEYS
 
 DATA = Path(__file__).parents[3] / "data" / "etcd"
 GOOD = sorted(p for p in DATA.glob("*.gz") if not p.name.startswith("bad-"))
@@ -58,14 +59,6 @@ def test_what_is_explained_so_far_does_not_hang_on_what_comes_after(
         assert (check_trace(file, "etcd").verdict, count) == ("valid", count)
 
 
-@pytest.mark.parametrize("path", BAD, ids=lambda p: p.name)
-def test_an_injected_bug_is_refused_at_the_line_that_shows_it(path: Path) -> None:
-    result = check_trace(path, "etcd")
-    assert result.verdict == "invalid"
-    assert result.invalid_line is not None
-    assert result.invalid_line.line == int(re.search(r"line(\d+)", path.name)[1])
-
-
 @pytest.mark.skipif(
     not EXAMPLE.exists(),
     reason="gzip tla/example.ndjson of etcd-io/raft to ../shared/data/etcd-raft-example.ndjson.gz",
@@ -102,12 +95,14 @@ REASONS = {
 }
 
 
-@pytest.mark.parametrize("bug", REASONS)
-def test_the_reason_says_what_the_node_did(bug: str) -> None:
-    (path,) = DATA.glob(f"bad-{bug}*")
-    invalid_line = check_trace(path, "etcd").invalid_line
-    assert invalid_line is not None
-    assert invalid_line.reason.why == REASONS[bug]
+@pytest.mark.parametrize("path", BAD, ids=lambda p: p.name)
+def test_an_injected_bug_is_refused_at_its_line_with_what_the_node_did(path: Path) -> None:
+    (reason,) = (why for bug, why in REASONS.items() if path.name.startswith(f"bad-{bug}"))
+    result = check_trace(path, "etcd")
+    assert result.verdict == "invalid"
+    assert result.invalid_line is not None
+    assert result.invalid_line.line == int(re.search(r"line(\d+)", path.name)[1])
+    assert result.invalid_line.reason.why == reason
 
 
 def test_a_message_that_nobody_sent_is_compared_with_the_nearest_send(tmp_path: Path) -> None:
@@ -173,21 +168,7 @@ def test_the_command_says_what_departs_and_writes_it_down(
         276,
         "advance_commit",
     )
-    own = {
-        "file",
-        "verdict",
-        "events",
-        "valid_events",
-        "line",
-        "reason",
-        "rule",
-        "action",
-        "conjunct",
-        "cut_off_line",
-        "monitor",
-        "seconds",
-    }
-    assert set(second) == own | {"caveats", "skipped", "version", "format_version"}
+    assert set(second) == JSON_KEYS | {"skipped"}
 
 
 @pytest.mark.parametrize(

@@ -8,6 +8,23 @@ from tests.model_check.traces.ionian.ionian_traces import (
 
 X = {"last_log_index": 1, "last_log_term": 1}
 FOLLOWS = {"term": 1, "voted_for": "a"}
+JSON_KEYS = {
+    "file",
+    "verdict",
+    "events",
+    "valid_events",
+    "line",
+    "reason",
+    "rule",
+    "action",
+    "conjunct",
+    "cut_off_line",
+    "monitor",
+    "seconds",
+    "caveats",
+    "version",
+    "format_version",
+}
 
 
 def assert_explained(lines, tmp_path: Path) -> None:

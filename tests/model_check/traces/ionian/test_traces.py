@@ -10,7 +10,7 @@ import pytest
 from ionian.cli.main import run
 from ionian.model_check.traces.ionian.lines import EVENTS, MESSAGES
 from ionian.model_check.traces.validate import check_trace
-from tests.model_check.traces.ionian.expecting import FOLLOWS, X, assert_explained
+from tests.model_check.traces.ionian.expecting import FOLLOWS, JSON_KEYS, X, assert_explained
 from tests.model_check.traces.ionian.ionian_traces import (
     ASKED,
     ELECTION,
@@ -71,10 +71,6 @@ def test_an_eventful_run_has_everything_in_it_and_is_explained(tmp_path: Path) -
 
 
 # --- Scripted: what a correct server may do
-
-
-def test_an_election_and_an_entry(tmp_path: Path) -> None:
-    assert_explained([HEADER, *REPLICATION], tmp_path)
 
 
 def test_messages_may_arrive_twice_late_or_never(tmp_path: Path) -> None:
@@ -222,21 +218,7 @@ def test_the_format_is_found_and_the_report_names_everything(
     first, second = json.loads(written.read_text())
     assert (first["verdict"], first["events"], first["line"]) == ("valid", 13, None)
     assert (second["verdict"], second["line"], second["action"]) == ("invalid", 9, "become_leader")
-    own = {
-        "file",
-        "verdict",
-        "events",
-        "valid_events",
-        "line",
-        "reason",
-        "rule",
-        "action",
-        "conjunct",
-        "cut_off_line",
-        "monitor",
-        "seconds",
-    }
-    assert set(second) == own | {"caveats", "version", "format_version"}
+    assert set(second) == JSON_KEYS
 
 
 def test_a_simulated_run_can_be_written_and_validated(

@@ -21,7 +21,7 @@ from ionian.service.replica.member.rolling_upgrades import default_choice
 from tests.seeds import shifted
 from tests.service.replica.member.test_changing_classes import restart
 from tests.service.replica.testing.test_mutants import inject
-from tests.service.replica.worlds import in_virtual_time
+from tests.service.replica.worlds import play
 
 WRONG = -1
 """Only canaries have this default."""
@@ -194,22 +194,13 @@ class Story:
         assert self.may_differ or not alarms, "a false alarm"
 
 
-@in_virtual_time
-async def play(virtual, seed):
-    try:
-        await Story(virtual, seed).play()
-    except Exception as error:
-        error.add_note("\n".join(virtual.world.story[-60:]))
-        raise
-
-
 @pytest.mark.parametrize(
     "seed",
     [pytest.param(n, marks=pytest.mark.slow if n < 4 else pytest.mark.long) for n in range(60)],
 )
 def test_the_nodes_keep_serving_and_agree_or_say_so(seed):
     seed = shifted(seed)
-    play(seed=seed)
+    play(kind=Story, seed=seed)
 
 
 BUGS = {
@@ -239,4 +230,4 @@ def test_an_injected_bug_is_found(monkeypatch, bug):
     inject(monkeypatch, *BUGS[bug])
     with pytest.raises((AssertionError, ReplicaError)):  # noqa: PT012
         for seed in range(40):
-            play(seed=seed)
+            play(kind=Story, seed=seed)

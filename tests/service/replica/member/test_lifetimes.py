@@ -20,7 +20,7 @@ from ionian.service.replica.member.snapshots.other_code import Wait
 from ionian.service.replica.system.current import system
 from tests.seeds import shifted
 from tests.service.replica.member.test_restores import restore, save, token
-from tests.service.replica.worlds import in_virtual_time
+from tests.service.replica.worlds import play
 
 EVENTS = (
     "kill",
@@ -224,21 +224,12 @@ class Lifetime:
             await restore(self.virtual, backup, *self.ids)
 
 
-@in_virtual_time
-async def play(virtual, seed):
-    try:
-        await Lifetime(virtual, seed).play()
-    except Exception as error:
-        error.add_note("\n".join(virtual.world.story[-60:]))
-        raise
-
-
 @pytest.mark.parametrize(
     "seed",
     [pytest.param(n, marks=pytest.mark.slow if n < 2 else pytest.mark.long) for n in range(40)],
 )
 def test_nothing_is_lost_and_no_healthy_node_is_taken_out(seed):
-    play(seed=shifted(seed))
+    play(kind=Lifetime, seed=shifted(seed))
 
 
 BUGS = {
@@ -253,4 +244,4 @@ BUGS = {
 def test_an_injected_bug_is_found(monkeypatch, finding):
     monkeypatch.setattr(*BUGS[finding])
     with pytest.raises(AssertionError, match=finding):
-        play(seed=1)
+        play(kind=Lifetime, seed=1)

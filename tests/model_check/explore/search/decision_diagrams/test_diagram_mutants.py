@@ -1,8 +1,5 @@
 """Bugs are injected in the search over decision diagrams, and the audit must find each."""
 
-import inspect
-import textwrap
-
 import pytest
 
 from ionian.model_check.explore.common.contract import AuditError, Options
@@ -10,6 +7,7 @@ from ionian.model_check.explore.search.decision_diagrams.kernel import cases, co
 from ionian.model_check.explore.search.decision_diagrams.program import DiagramProgram
 from ionian.model_check.explore.search.decision_diagrams.search import DiagramSearch
 from tests.model_check.explore.search.boxes.random_clusters import action, claim, cluster
+from tests.model_check.explore.search.boxes.test_box_mutants import mutate
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:overflow")]  # hashes wrap around
 STEPS = (
@@ -42,9 +40,6 @@ def test_the_audit_finds_a_bug(name, load_spec, monkeypatch):
     parts, function, right, wrong = MUTANTS[name]
     protocol, options = load_spec(cluster(*parts)).Cluster(), Options(audit=True, deadlock=True)
     assert DiagramSearch(protocol, options).run().found_nothing == (parts == STEPS)
-    text, names = textwrap.dedent(inspect.getsource(function)), {}
-    assert right in text
-    exec(text.replace(right, wrong), function.__globals__, names)
-    monkeypatch.setattr(function, "__code__", names[function.__name__].__code__)
+    mutate(monkeypatch, function, right, wrong)
     with pytest.raises(AuditError):
         DiagramSearch(protocol, options).run()
