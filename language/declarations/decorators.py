@@ -119,22 +119,30 @@ def leads_to[F: Callable[..., Any]](method: F) -> F:
     return Mark("leads_to")(method)
 
 
-def lemma[F: Callable[..., Any]](topic: str, *, uses: tuple[str, ...] = ()) -> Callable[[F], F]:
-    """An invariant that a proof relies on, grouped by topic.
+@overload
+def lemma[F: Callable[..., Any]](topic: F, /) -> F: ...
+
+
+@overload
+def lemma[F: Callable[..., Any]](
+    topic: str = "", *, uses: tuple[str, ...] = ()
+) -> Callable[[F], F]: ...
+
+
+def lemma[F: Callable[..., Any]](
+    topic: F | str = "", *, uses: tuple[str, ...] = ()
+) -> F | Callable[[F], F]:
+    """An invariant that a proof relies on. `@lemma("votes")` lists it under that topic.
 
     The prover tries the lemmas in `uses` first.
     """
-    return Mark("lemma", topic, uses) if uses else _with_argument("lemma", topic)
+    is_method = callable(topic) or hasattr(topic, "__get__")
+    return cast(F, Mark("lemma", "")(topic)) if is_method else Mark("lemma", topic, uses)
 
 
 def refines[F: Callable[..., Any]](abstract: "type[Protocol]") -> Callable[[F], F]:  # noqa: UP037  # users' tools evaluate it
     """A refinement mapping: the state of the abstract protocol as a function of this one's."""
-    return _with_argument("refines", abstract)
-
-
-def _with_argument[F: Callable[..., Any]](kind: str, argument: object) -> Callable[[F], F]:
-    """A decorator that takes one argument.
-
-    If the spec omits the argument, Python passes the method instead, and the parser reports that.
-    """
-    return Mark(kind)(argument) if isinstance(argument, FunctionType) else Mark(kind, argument)
+    if isinstance(abstract, FunctionType):
+        # The spec has omitted the argument, so Python passes the method. The parser reports that.
+        return Mark("refines")(abstract)
+    return Mark("refines", abstract)

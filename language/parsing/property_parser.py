@@ -13,6 +13,9 @@ from ionian.language.scope_bounds.capping import capped
 from ionian.language.source import docstring
 from ionian.language.types import BOOL
 
+_DEFAULT_TOPIC = "lemmas"
+"""In the IR, only its topic tells a lemma from an invariant of the spec."""
+
 
 def parse_property(definitions: Definitions, method: Definition) -> ir.Property:
     """The IR of a property of one state, or of one step."""
@@ -74,11 +77,11 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
 
 def _topic(method: Definition) -> str:
     topic = method.mark.argument if method.mark else None
-    if not isinstance(topic, str) or not topic.strip():
+    if not isinstance(topic, str):
         decorator = next(iter(method.decorators), method.tree)
-        instead = 'write one in quotes: @lemma("votes")'
-        method.source.error(decorator, f"the lemma `{method.tree.name}` has no topic", instead)
-    return topic
+        problem = f"the topic of the lemma `{method.tree.name}` is not a string"
+        method.source.error(decorator, problem, 'write @lemma("votes"), or only @lemma')
+    return topic if topic.strip() else _DEFAULT_TOPIC
 
 
 def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinement:

@@ -496,9 +496,9 @@ EXTENSIONS = [
         },
     ),
     (
-        '@«lemma("")\ndef votes_are_seen(self) -> bool:\n    return self.votes <= self.seen',
-        'the lemma `votes_are_seen` has no topic; write one in quotes: @lemma("votes")',
-        {'("")': '("votes")'},
+        "@«lemma(1)\ndef votes_are_seen(self) -> bool:\n    return self.votes <= self.seen",
+        'the topic of the lemma `votes_are_seen` is not a string; write @lemma("votes"), or only @lemma',
+        {"lemma(1)": "lemma"},
     ),
 ]
 

@@ -118,3 +118,11 @@ def test_a_median_is_named_before_the_solver_starts(load_spec, monkeypatch):
     assert f".py:{line}: " in warning
     guard = warning.rpartition("require ")[2].replace("value_of(p)", "self.match[p]")
     assert open_actions(load_spec(HEAD + MEDIAN.replace("GUARD", guard)).P) == []
+
+
+@pytest.mark.parametrize("mark", ["lemma", "lemma()", 'lemma(uses=("sound",))'])
+def test_a_lemma_needs_no_topic(mark, load_spec):
+    lemma = f"    @{mark}\n    def helps(self) -> bool:\n        return not self.formed\n"
+    spec = load_spec(HEAD + GROUPS.replace("CLAIM", "True") + lemma).P
+    assert {p.name: p.topic for p in spec.ir.properties} == {"sound": "", "helps": "lemmas"}
+    assert spec.ir.properties[1].uses == (("sound",) if "uses" in mark else ())
