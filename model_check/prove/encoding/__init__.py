@@ -3,6 +3,7 @@
 - `sorts.py`, `values.py`: uninterpreted sorts, and symbolic values.
 - `terms.py`: builds frequent terms quickly.
 - `formulas.py`, `comparisons.py`, `sequences.py`, `environment.py`: translate expressions.
+- `offsets.py`: sums of positions, for a slice that drops the first entries.
 - `steps.py`: translates actions into paths.
 - `one_point.py`: an `any` whose name must equal a known value needs no quantifier.
 - `min_max.py`: `min` and `max` of many values, and neighbours in a ring.

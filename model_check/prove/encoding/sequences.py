@@ -5,6 +5,13 @@ from typing import TYPE_CHECKING
 from ionian.language import ir
 from ionian.language.types import SeqType, WindowType
 from ionian.model_check.prove.encoding.environment import Frame, Naming
+from ionian.model_check.prove.encoding.offsets import (
+    declare_offsets,
+    is_prefix,
+    minus,
+    plus,
+    skipped_by,
+)
 from ionian.model_check.prove.encoding.sorts import fold_if, le, lt, same
 from ionian.model_check.prove.encoding.values import Entries, choose
 
@@ -32,9 +39,16 @@ def new_sequence(formulas: Formulas, expr: ir.Expr, frame: Frame, naming: Naming
             # An axiom says that no window ends before it begins. This must also hold in a
             # branch that is not taken.
             return Entries(type_, low, fold_if(le(low, high), high, low), old.at)
-        case ir.Part(sequence=sequence, first=ir.Const(value=1), last=last_expr):
+        case ir.Part(sequence=sequence, last=last_expr):
             old = formulas.value_as(Entries, sequence, frame, naming)
-            return Entries(type_, old.after, formulas.term(last_expr, frame, naming), old.at)
+            last = formulas.term(last_expr, frame, naming)
+            if is_prefix(expr):
+                return Entries(type_, old.after, last, old.at)
+            declare_offsets(formulas.universe, type_.index)
+            skipped = formulas.term(skipped_by(expr), frame, naming)
+            return Entries(
+                type_, old.after, minus(last, skipped), lambda i: old.at(plus(i, skipped))
+            )
         case ir.Splice(sequence=sequence, at=at, window=window):
             old, new = (
                 formulas.value_as(Entries, sequence, frame, naming),
@@ -53,4 +67,4 @@ def new_sequence(formulas: Formulas, expr: ir.Expr, frame: Frame, naming: Naming
             return Entries(
                 type_, old.after, last, lambda i: choose(le(i, old.last), old.at(i), new.at(i))
             )
-    formulas.refuse(expr, "a part of a sequence with new positions", "keep the whole sequence")
+    raise AssertionError(expr)

@@ -27,10 +27,6 @@ _KNOWN = {
 """The kinds of expressions that the prover translates, or rejects by name."""
 
 _NESTED_MAP = ("a map inside another type", "use a map with several keys, or several variables")
-_FOR_A_SUFFIX = (
-    "keep the whole sequence, and the position of its first unread entry; to read s[n:], write "
-    "`s[i] for i in s.indices() if i > n`; to send it, use the Window `s.window(n, s.last)`"
-)
 _FOR_AN_ELEMENT = "let `init` take that element as a parameter, and store it"
 
 
@@ -67,12 +63,8 @@ def _one_for_each_slice(values: list[ir.Expr], refusals: list[SpecError]) -> lis
     for part in values:
         if not isinstance(part, ir.Part) or Sliced() not in part.notes:
             continue
-        if part.first != ir.Const(type=part.first.type, value=1):
-            of_slices.append(
-                refusal(part.place, "a slice that drops the first entries", _FOR_A_SUFFIX)
-            )
-        elif any(_place_of(each) == part.place for each in refusals):
-            instead = "write s[:i] with a position i, which the action may take as a parameter"
+        if any(_place_of(each) == part.place for each in refusals):
+            instead = "write s[:i] or s[i:] with a position i, which may be the action's parameter"
             of_slices.append(refusal(part.place, "the bound of this slice", instead))
     places = set(map(_place_of, of_slices))
     return [*of_slices, *(each for each in refusals if _place_of(each) not in places)]
@@ -146,14 +138,14 @@ def _of_expressions(nodes: list[ir.Expr]) -> Iterator[SpecError]:
                 instead = "for an amount, keep a set and test its `len`; else take a parameter"
                 what = "a sum or difference other than `x + 1` and `x - 1`"
                 yield refusal(node.place, what, instead)
-            case ir.Part() if node.first != ir.Const(type=node.first.type, value=1):
-                yield refusal(node.place, "a part of a sequence with new positions", _FOR_A_SUFFIX)
             case ir.Concat():
                 instead = "append one entry in each step, or use `extend` with a window"
                 yield refusal(node.place, "the concatenation of sequences", instead)
             case ir.Constant(type=SortType()):
                 yield refusal(node.place, "a constant of the scope", _FOR_AN_ELEMENT)
-            case ir.Const(type=SortType(), value=value) if value and id(node) not in firsts:
+            case ir.Const(value=1 | 2) if id(node) in firsts:
+                pass  # a prefix, or `tail`
+            case ir.Const(type=SortType(), value=value) if value:
                 yield refusal(node.place, f"the number {value}", _FOR_AN_ELEMENT)
 
 

@@ -22,6 +22,7 @@ from ionian.model_check.prove.encoding.environment import Frame, Ground, Naming,
 from ionian.model_check.prove.encoding.formulas import Formulas
 from ionian.model_check.prove.encoding.labels import Label, Reason
 from ionian.model_check.prove.encoding.min_max import has_values
+from ionian.model_check.prove.encoding.offsets import is_prefix, skipped_by
 from ionian.model_check.prove.encoding.sort_bounds import as_in_a_scope, equal_lengths, in_scope
 from ionian.model_check.prove.encoding.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
 from ionian.model_check.prove.encoding.steps import Path, Steps
@@ -83,6 +84,10 @@ class Definedness:
                         self.undefined(body, inner, ground),
                     ]
                 )
+            case ir.Part(sequence=sequence, last=last) if not is_prefix(expr):
+                operands = (sequence, skipped_by(expr), last)
+                parts = [self.undefined(operand, frame, ground) for operand in operands]
+                return fold_or([*parts, self._itself(expr, frame, ground)])
             case _:
                 parts = [
                     self.undefined(part, frame, ground)
@@ -150,7 +155,10 @@ class Definedness:
                 held, low, high = entries(sequence), term(after), term(last)
                 return fold_not(fold_and([le(held.after, low), le(low, high), le(high, held.last)]))
             case ir.Part(sequence=sequence, last=last):
-                return lt(entries(sequence).last, term(last))
+                is_too_long = lt(entries(sequence).last, term(last))
+                if is_prefix(expr):
+                    return is_too_long
+                return fold_or([is_too_long, lt(term(last), term(skipped_by(expr)))])
             case ir.Splice(sequence=sequence, at=at, window=window):
                 held, new, cut = entries(sequence), entries(window), term(at)
                 # A gap: a position is between the sequence's end and the cut.

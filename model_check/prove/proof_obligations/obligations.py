@@ -20,6 +20,7 @@ from ionian.model_check.prove.encoding.configurations import as_hypothesis
 from ionian.model_check.prove.encoding.environment import Frame, Ground, State
 from ionian.model_check.prove.encoding.formulas import Formulas
 from ionian.model_check.prove.encoding.labels import Label, NameListener
+from ionian.model_check.prove.encoding.offsets import declare_needed_offsets
 from ionian.model_check.prove.encoding.relevant_axioms import Relevance
 from ionian.model_check.prove.encoding.sort_bounds import body_of, in_scope
 from ionian.model_check.prove.encoding.sort_order import order_of
@@ -182,6 +183,7 @@ class Encoding:
         self.universe = Universe(self.ir, order_of(protocol), without)
         self.universe.names = self.names
         self.universe.axioms.extend(threshold_axioms(self.universe))
+        declare_needed_offsets(self.universe)
         self.signature = self.signature_class(self.universe)
         self.formulas = Formulas(self.universe, self.signature, without)
         self.steps = Steps(self.formulas)

@@ -28,6 +28,8 @@ from ionian.model_check.prove.smt_lib.terms import Symbol
 
 _OF_THE_ENCODING = {
     r"le_.*": "a <= b",
+    r"plus!.*": "a + b, or the greatest element if that is less",
+    r"minus!.*": "a - b, or the least element if that is more",
     r"(.*)_0": r"the least \1",
     r"in_quorum_.*": "b is a member of the quorum a",
     r"in_group!.*": "b is a member of the set a",

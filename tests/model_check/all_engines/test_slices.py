@@ -53,14 +53,15 @@ PROVABLE = [
     "del self.log[i:]",
     "del self.log[-2:]",
     "del self.log[:]",
+    "self.log = self.log[n - 1 :]",
+    "self.log = self.log[i + 2 :]",
+    "del self.log[:i]",
 ]
 BOUNDS = ("", "1", "-2", "i", "2 - n")
 OTHERS = [
     *(f"self.log = self.log[{a}:{b}]" for a, b in itertools.product(BOUNDS, repeat=2)),
     "self.log = self.log[-100:1000]",
-    "self.log = self.log[i + 2 :]",
     "self.log = self.log[-n - 1 : -n]",
-    "del self.log[:i]",
 ]
 BEYOND_THE_SCOPE = [
     "self.log = (self.log + self.log)[n : n + 2]",
@@ -97,7 +98,7 @@ def test_the_engines_slice_as_python_does(lines, load_spec):
 
 
 @pytest.mark.slow
-def test_the_formulas_of_a_proof_have_each_prefix(load_spec):
+def test_the_formulas_of_a_proof_have_each_slice(load_spec):
     protocol = load_spec(spec_with(PROVABLE)).P()
     states = list(dict.fromkeys(protocol.initial_states()))
     met = Counter()
@@ -105,8 +106,8 @@ def test_the_formulas_of_a_proof_have_each_prefix(load_spec):
     assert met == {"formulas": len(states)}
 
 
-@pytest.mark.parametrize("bounds", ["i:", "1:i", ":2 - n", ":9"])
-def test_a_proof_refuses_any_other_slice_once_at_its_line(bounds, load_spec):
+@pytest.mark.parametrize("bounds", ["-n:", ":2 - n", ":9", "9:"])
+def test_a_proof_refuses_a_bound_with_arithmetic_once_at_its_line(bounds, load_spec):
     text = spec_with([f"self.log = self.log[{bounds}]"])
     spec = load_spec(text).P
     with pytest.raises(SpecError) as caught:

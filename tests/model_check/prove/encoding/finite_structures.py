@@ -57,6 +57,10 @@ def _itself(held: Any) -> Any:
     return held
 
 
+def _clamped(domain: list[Any], operation: Callable[[int, int], int], a: Any, b: Any) -> Any:
+    return domain[max(0, min(operation(int(a), int(b)), len(domain) - 1))]
+
+
 def unflatten(type_: Type, shape: list[bool | int], columns: list[Any]) -> Any:
     """The element of a set with a shape and columns (both consumed from the front)."""
     match type_:
@@ -102,6 +106,9 @@ class Structure:
             if sort.ordered:
                 self.constants[f"{sort.name}_0"] = sort.cls(0)
                 self.functions[f"le_{sort.name}", 2] = lambda x, y: x <= y
+                for name, operation in (("plus", operator.add), ("minus", operator.sub)):
+                    clamped = functools.partial(_clamped, self.domains[sort.name], operation)
+                    self.functions[f"{name}!{sort.name}", 2] = clamped
             else:
                 self.domains[f"Quorum_{sort.name}"] = quorums(sort.cls)
                 self.functions[f"in_quorum_{sort.name}", 2] = lambda q, x: x in q
