@@ -142,7 +142,12 @@ def lemma[F: Callable[..., Any]](
 
 def refines[F: Callable[..., Any]](abstract: "type[Protocol]") -> Callable[[F], F]:  # noqa: UP037  # users' tools evaluate it
     """A refinement mapping: the state of the abstract protocol as a function of this one's."""
-    if isinstance(abstract, FunctionType):
-        # The spec has omitted the argument, so Python passes the method. The parser reports that.
-        return Mark("refines")(abstract)
-    return Mark("refines", abstract)
+    return _with_argument("refines", abstract)
+
+
+def _with_argument[F: Callable[..., Any]](kind: str, argument: object) -> Callable[[F], F]:
+    """A decorator that takes one argument.
+
+    If the spec omits the argument, Python passes the method instead, and the parser reports that.
+    """
+    return Mark(kind)(argument) if isinstance(argument, FunctionType) else Mark(kind, argument)
