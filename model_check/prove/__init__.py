@@ -23,6 +23,10 @@ Only `unsat` discharges an obligation. `sat` counts only if all lemmas were assu
 counterexample to induction, and the proof is open, as it is after `unknown`. If a path writes
 nothing that a lemma reads, no solver is asked.
 
+**Cuts** (`proof_obligations/cuts.py`, `solving/in_parts.py`). If an action calls inherited actions
+in turn, and brief attempts fail, an invariant is proved from one call to the next. All that a part
+assumes at a cut is proved there. Action properties, mappings and definedness are never cut.
+
 **Definedness** (`proof_obligations/definedness.py`). In first-order logic every term has a value,
 even the entry past the end of a log. So one more obligation for each action, and one for properties
 and mappings, shows that every expression has a value wherever CPython would evaluate it.

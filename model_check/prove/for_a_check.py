@@ -15,7 +15,12 @@ from functools import partial
 from ionian.errors import InternalError
 from ionian.language.errors import is_shipped
 from ionian.model_check.checking.proof_outcome import ProofOutcome
-from ionian.model_check.prove.hints.proof_hints import hint_warnings, read_hints, with_supports
+from ionian.model_check.prove.hints.proof_hints import (
+    hint_warnings,
+    hints_of_calls,
+    read_hints,
+    with_supports,
+)
 from ionian.model_check.prove.hints.related_lemmas import related_lemmas
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
@@ -131,7 +136,9 @@ def task_for(load: Load, without: Collection[str], memory: int | None, caching: 
     hints = read_hints(proof)
     removed = frozenset(rule for rule, _ in proof.ir.rules if rule in without)
     limits = Limits(TIMEOUT, memory=memory)
-    return Task(load, removed, hints, limits, related_lemmas(proof, hints), caching)
+    related = related_lemmas(proof, hints)
+    of_calls = hints_of_calls(proof)
+    return Task(load, removed, hints, limits, related, caching, hints_of_calls=of_calls)
 
 
 def _prove(

@@ -34,7 +34,7 @@ from ionian.model_check.prove.counterexamples.false_lemmas import (
     has_a_false_lemma,
 )
 from ionian.model_check.prove.hints.order import in_order
-from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports
+from ionian.model_check.prove.hints.proof_hints import hints_of_calls, read_hints, with_supports
 from ionian.model_check.prove.hints.related_lemmas import related_lemmas
 from ionian.model_check.prove.preparation.optional_parts import (
     provable_part,
@@ -142,7 +142,8 @@ def prove(
     proof = Proof(protocol, untried, selection, removed, limits, 0.0)
     hints = read_hints(protocol)
     related, searches = related_lemmas(protocol, hints), searches_first and not selection.actions
-    task = Task(load, removed, hints, limits, related, caching, searches)
+    of_calls = hints_of_calls(protocol)
+    task = Task(load, removed, hints, limits, related, caching, searches, hints_of_calls=of_calls)
     first, began = _FirstSearch(), time.perf_counter()
     try:
         if searches and not removed:

@@ -238,6 +238,8 @@ def _false_lemma(found: Refutation) -> dict[str, Any]:
 def _entry(proof: Proof, found: Discharge) -> dict[str, Any]:
     """An outcome as JSON data. An open one has its reason or its counterexample."""
     entry = entry_of(found)
+    if found.parts:
+        entry["is_cut"] = True
     if found.reason:
         entry["reason"] = str(found.reason)
     if found.counterexample is not None:

@@ -1,11 +1,12 @@
 """Parses the uses of `super()`, and the calls of `@inline` helpers.
 
 An inherited helper becomes an ordinary helper of the IR. The body of an inherited action or
-property is inlined where it is called, like that of an `@inline` helper. So no engine knows about
-either.
+property is inlined where it is called, like that of an `@inline` helper. So no engine needs to know
+about either.
 """
 
 import ast
+from dataclasses import dataclass
 
 from ionian.language import ir
 from ionian.language.declarations.annotations import read_value_type
@@ -22,6 +23,7 @@ from ionian.language.parsing.expressions.helper_calls import (
     refuse_unused_result,
 )
 from ionian.language.parsing.results import PAIRS, side_of, variable_of
+from ionian.language.parsing.sharing.notes import noted
 from ionian.language.parsing.signatures import (
     annotation_of,
     check_arguments,
@@ -40,6 +42,13 @@ _EXTENSION = (
 )
 
 
+@dataclass(frozen=True, eq=False)
+class InheritedCall(ir.Note):
+    """This statement is from an inherited action. Those of one call have the same note."""
+
+    action: str
+
+
 class Inherited(Part):
     """Turns the calls of inherited methods into IR."""
 
@@ -53,7 +62,8 @@ class Inherited(Part):
         if method.kind not in ("action", "init"):
             refuse_unused_result(self.source, call)
         parser, named = self._enter(method, call)
-        return [*named, *action_body(method, parser)]
+        note = InheritedCall(method.tree.name)
+        return [*named, *(noted(statement, note) for statement in action_body(method, parser))]
 
     def inline_statements(self, call: ast.Call) -> list[ir.Statement] | None:
         """The statements that replace `self.name(...)`. None unless the helper is `@inline`."""

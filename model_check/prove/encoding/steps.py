@@ -111,11 +111,16 @@ class Steps:
 
     def paths(self, action: ir.Action, state: State) -> list[Path]:
         """All paths through an action from a state."""
+        starts = self.starts(action, state)
+        body = body_of(self.universe.protocol, action)
+        return [path for start in starts for path in self.block(body, start)]
+
+    def starts(self, action: ir.Action, state: State) -> list[Path]:
+        """The paths that have chosen an action's arguments."""
         starts = [Path(Frame({}, state), Ground())]
         for binder in action.parameters:
             starts = [chosen for start in starts for chosen in self._choose(binder, start)]
-        body = body_of(self.universe.protocol, action)
-        return [path for start in starts for path in self.block(body, start)]
+        return starts
 
     def _choose(self, binder: ir.Binder, path: Path) -> Iterator[Path]:
         """Make a parameter a constant of its domain, with one path for each shape of its value."""

@@ -85,7 +85,8 @@ class _Rewriter:
             case ir.Perform() if self._has_numbers(node.procedure):
                 true = ir.Const(type=BOOL, value=True)
                 body = self.inliner.perform(node)
-                return self.node(ir.If(condition=true, then=body, otherwise=(), place=node.place))
+                block = ir.If(condition=true, then=body, otherwise=(), place=node.place)
+                return self.node(replace(block, notes=node.notes))
             case ir.Part(first=ir.Const(value=1)):
                 return replace(node, sequence=self.node(node.sequence), last=self.node(node.last))
             case ir.Arithmetic() if neighbour := _neighbour_in_ring(node):

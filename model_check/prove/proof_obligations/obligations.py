@@ -254,10 +254,11 @@ class Encoding:
                 found = []
                 self.impossible[action] = []
                 for path in self.steps.paths(self.ir.action(action), self.state):
-                    (found if self._possible(path) else self.impossible[action]).append(path)
+                    (found if self.is_possible(path) else self.impossible[action]).append(path)
             return found, next(names)
 
-    def _possible(self, path: Path) -> bool:
+    def is_possible(self, path: Path) -> bool:
+        """False if Z3 finds that the conditions of a path contradict each other."""
         return not self.are_contradictory([*self.axioms_for(path.facts), *path.facts])
 
     def queries(self, obligation: Obligation) -> list[Query]:
@@ -275,15 +276,15 @@ class Encoding:
                     for ground, claim in self._undefined(obligation, paths)
                     if not z3.is_false(claim)
                 ]
-            found = []
-            for path in paths:
-                if self._leaves_alone(obligation, path):
-                    found.append(UNTOUCHED)
-                    continue
-                ground = path.ground.copy(goal=True)
-                goals = self._negated_goals(obligation, path.frame.state, ground)
-                found += [Query.of(ground, goal) for goal in goals]
-            return found
+            return [query for path in paths for query in self.queries_on(path, obligation)]
+
+    def queries_on(self, path: Path, obligation: Obligation) -> list[Query]:
+        """The queries of a property or a mapping for one path."""
+        if self._leaves_alone(obligation, path):
+            return [UNTOUCHED]
+        ground = path.ground.copy(goal=True)
+        goals = self._negated_goals(obligation, path.frame.state, ground)
+        return [Query.of(ground, goal) for goal in goals]
 
     def _leaves_alone(self, obligation: Obligation, path: Path) -> bool:
         """Whether a path of an action writes nothing that the lemma reads."""

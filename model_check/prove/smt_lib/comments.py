@@ -9,10 +9,12 @@ from dataclasses import dataclass
 from ionian.language.errors import shown_place
 from ionian.language.ir.expressions import NOWHERE, Place
 from ionian.model_check.prove.encoding.labels import Label, Reason
+from ionian.model_check.prove.proof_obligations.cuts import END, IN_BOUNDS, START, Case, Claim
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (
     IMPLICATION,
     INITIATION,
+    UNTOUCHED,
     Encoding,
     Obligation,
 )
@@ -89,6 +91,37 @@ def wording_of(obligation: Obligation, encoding: Encoding) -> Wording:
         f"{action} preserves {name}: if the lemmas below hold before a step of {action}, then "
         f"{name} holds after it.",
         f"{name} is false after the step. {new_values}",
+    )
+
+
+def name_of_point(point: int) -> str:
+    """Such as `at cut 1`."""
+    return {START: "before the step", END: "after the step"}.get(point, f"at cut {point}")
+
+
+def wording_of_part(action: str, claim: Claim, case: Case) -> Wording:
+    """The same for one query of a step that is cut."""
+    name, start, end = claim.lemma, name_of_point(case.start), name_of_point(claim.point)
+    if case.obligation.lemma == DEFINED:
+        return Wording(
+            f"In {action}, each expression of {name} has a value {end}, by the lemmas below.",
+            "an expression has no value, as when it reads past the end of a sequence.",
+        )
+    if case.obligation.action == IMPLICATION:
+        return Wording(
+            f"In {action}, {name} follows {end} from the lemmas below.",
+            f"{name} is false in the same state.",
+        )
+    if name == IN_BOUNDS:
+        return Wording(
+            f"In {action}, if the lemmas below hold {start}, then a variable fits its sorts {end}.",
+            f"the variable has a value beyond its sorts {end}.",
+        )
+    if case.query is UNTOUCHED:
+        return Wording(f"In {action}, if {name} holds {start}, then it holds {end}.", "")
+    return Wording(
+        f"In {action}, if the lemmas below hold {start}, then {name} holds {end}.",
+        f"{name} is false {end}. Each variable that this part assigns has its new value.",
     )
 
 

@@ -32,6 +32,11 @@ _CASES = (
     "An obligation has one file for each path through its action, or for each case of a path. If "
     "a path writes nothing that the lemma reads, its file just asserts `false`."
 )
+_CUTS = (
+    "Some steps are cut between their calls of inherited actions. Such an obligation has files for "
+    "each part. They prove each lemma that a later file assumes at a cut, and that it has a value "
+    "there. None of these arguments is circular, and all begin with lemmas before the step."
+)
 _IMPLIED = (
     "A query of `implied` is about a single state. It derives a theorem from the lemmas and from "
     "earlier theorems, or proves a fact about numbers, which other queries may then assume."
@@ -100,6 +105,8 @@ def _state_of(proof: Proof, count: int) -> Iterator[str]:
 def _argument(proof: Proof, files: Sequence[QueryFile]) -> Iterator[str]:
     yield _INDUCTION
     yield _CASES
+    if any(outcome.parts for outcome in proof.outcomes):
+        yield _CUTS
     obligations = [outcome.obligation for outcome in proof.outcomes]
     names = {obligation.lemma for obligation in obligations}
     if any(each.action == IMPLICATION and each.lemma != DEFINED for each in obligations):

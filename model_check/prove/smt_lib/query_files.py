@@ -1,5 +1,6 @@
 """The file of each query: which formulas it asserts, in which order, and under which heading."""
 
+import itertools
 from collections import ChainMap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -9,6 +10,7 @@ import z3
 from ionian.model_check.prove.encoding.labels import Label
 from ionian.model_check.prove.encoding.sorts import TRUE
 from ionian.model_check.prove.encoding.steps import Path
+from ionian.model_check.prove.proof_obligations.cuts import START, Case, Claim, CutAction
 from ionian.model_check.prove.proof_obligations.obligations import (
     IMPLICATION,
     INITIATION,
@@ -17,7 +19,13 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
     Query,
 )
-from ionian.model_check.prove.smt_lib.comments import comment_on_lemma, statement_of, wording_of
+from ionian.model_check.prove.smt_lib.comments import (
+    comment_on_lemma,
+    name_of_point,
+    statement_of,
+    wording_of,
+    wording_of_part,
+)
 from ionian.model_check.prove.smt_lib.names import Name, SpecNames
 from ionian.model_check.prove.smt_lib.script import Assertion, ScriptWriter, Section
 from ionian.model_check.prove.smt_lib.symbols import Meanings
@@ -29,6 +37,7 @@ IMPOSSIBLE = "impossible-path"
 """In the place of a lemma's name: the claim that no step takes a path."""
 SIGNATURE = "Written by Ionian"
 _HOW_TO_READ = "The assertions describe a counterexample, so `unsat` confirms the claim."
+_IN_PARTS = "The step is cut. Other files of this obligation prove each lemma assumed at a cut."
 _OPEN = "This obligation is open, so the query has every lemma that it may assume."
 
 
@@ -48,6 +57,13 @@ class QueryFile:
     def name(self) -> str:
         """`ACTION.LEMMA.PATH.smt2`."""
         return f"{self.obligation.action}.{self.obligation.lemma}.{self.path}.smt2"
+
+
+def _untouched(lemma: str) -> str:
+    return (
+        f"this step writes no variable that {lemma} reads, so it cannot break it. "
+        "No solver is needed."
+    )
 
 
 class _NamedEncoding(Encoding):
@@ -82,19 +98,23 @@ class QueryFiles:
         self._writer = ScriptWriter(Meanings(protocol.ir))
         self._assumptions = Reader()
         self._steps = Reader()
+        self._cut_actions: dict[str, CutAction] = {}
 
     def of_all(self, outcomes: Iterable[Discharge]) -> Iterator[QueryFile]:
         """The files of the obligations, and of the paths that their actions exclude."""
-        actions = set[str]()
+        actions, cut_actions = set[str](), set[str]()
         for outcome in outcomes:
             action = outcome.obligation.action
             is_new = action not in actions
             if is_new:
                 actions.add(action)
                 self._steps = Reader()  # the formulas of the last action are of no further use
-            yield from self._of_obligation(outcome)
+            yield from self._of_parts(outcome) if outcome.parts else self._of_obligation(outcome)
             if is_new:
                 yield from self._of_impossible_paths(action)
+            if outcome.parts and action not in cut_actions:
+                cut_actions.add(action)
+                yield from self._of_impossible_parts(action)
 
     def _of_obligation(self, outcome: Discharge) -> Iterator[QueryFile]:
         obligation = outcome.obligation
@@ -113,17 +133,44 @@ class QueryFiles:
                 heading.append(_OPEN)
             if queries[1:]:
                 heading.append(f"This is case {path + 1} of {len(queries)}. Each has a file.")
-            negation = wording.negation
-            if query is UNTOUCHED:
-                negation = (
-                    f"this step writes no variable that {obligation.lemma} reads, so it cannot "
-                    "break it. No solver is needed."
-                )
+            negation = _untouched(obligation.lemma) if query is UNTOUCHED else wording.negation
             goal = Assertion(self._steps.read(query.goal), f"Negated goal: {negation}", table)
             lemmas = () if query is UNTOUCHED else tuple(filter(self._is_known, support or ()))
             sections = [*self._premises(query, lemmas, obligation, table), Section("Goal", [goal])]
             text = self._script(heading, sections, table)
             yield QueryFile(obligation, path, text, lemmas, query is not UNTOUCHED)
+
+    def _of_parts(self, outcome: Discharge) -> Iterator[QueryFile]:
+        """The files of an obligation whose step was cut, from the end of the step backwards."""
+        obligation, numbers = outcome.obligation, itertools.count()
+        cut = self._cut(obligation.action)
+        for proved in outcome.parts:
+            with self.encoding.names.within((obligation.action, proved.claim)):
+                cases = cut.cases(proved.claim)
+            for case, support in zip(cases, proved.support, strict=True):
+                lemmas = () if case.query is UNTOUCHED else tuple(filter(self._is_known, support))
+                text = self._text_of_case(obligation.action, proved.claim, case, lemmas)
+                yield QueryFile(
+                    obligation, next(numbers), text, lemmas, case.query is not UNTOUCHED
+                )
+
+    def _text_of_case(self, action: str, claim: Claim, case: Case, lemmas: Support) -> str:
+        names, query = self.encoding.names, case.query
+        is_of_one_state = case.obligation.action == IMPLICATION
+        owners = [case.obligation] if is_of_one_state else [(action, claim), ("parts", action)]
+        table = ChainMap(*map(names.table_of, owners))
+        wording = wording_of_part(action, claim, case)
+        negation = _untouched(claim.lemma) if query is UNTOUCHED else wording.negation
+        goal = Assertion(self._steps.read(query.goal), f"Negated goal: {negation}", table)
+        sections = self._premises(query, lemmas, case.obligation, table, case.start)
+        heading = [f"Claim: {wording.claim}", _IN_PARTS]
+        return self._script(heading, [*sections, Section("Goal", [goal])], table)
+
+    def _cut(self, action: str) -> CutAction:
+        if action not in self._cut_actions:
+            with self.encoding.names.within(("parts", action)):
+                self._cut_actions[action] = CutAction(self.encoding, action)
+        return self._cut_actions[action]
 
     def _assumable(self, obligation: Obligation) -> Support:
         prover = Prover(self._protocol, self._without, Limits(), self.encoding)
@@ -135,13 +182,24 @@ class QueryFiles:
         return name in encoding.properties or name in encoding.facts or name in encoding.totality
 
     def _of_impossible_paths(self, action: str) -> Iterator[QueryFile]:
-        obligation = Obligation(action, IMPOSSIBLE)
+        self.encoding.paths(action)  # an obligation in parts has not listed them
         table = self.encoding.names.table_of(("action", action))
+        return self._of_paths(action, self.encoding.impossible.get(action, ()), table, 0)
+
+    def _of_impossible_parts(self, action: str) -> Iterator[QueryFile]:
+        table = self.encoding.names.table_of(("parts", action))
+        first = len(self.encoding.impossible[action])
+        return self._of_paths(action, self._cut(action).impossible, table, first)
+
+    def _of_paths(
+        self, action: str, paths: Sequence[Path], table: Mapping[str, Name], first: int
+    ) -> Iterator[QueryFile]:
+        obligation = Obligation(action, IMPOSSIBLE)
         claim = (
             f"Claim: No step of {action} takes the path below, because its conditions contradict "
             "each other. So this path needs no query for any lemma."
         )
-        for number, path in enumerate(self.encoding.impossible.get(action, ())):
+        for number, path in enumerate(paths, start=first):
             sections = self._premises(Query.of(path.ground, TRUE), (), obligation, table)
             yield QueryFile(obligation, number, self._script([claim], sections, table))
 
@@ -152,7 +210,12 @@ class QueryFiles:
         return self._writer.script([*heading, _HOW_TO_READ, signature], sections, table)
 
     def _premises(
-        self, query: Query, lemmas: Support, obligation: Obligation, table: Mapping[str, Name]
+        self,
+        query: Query,
+        lemmas: Support,
+        obligation: Obligation,
+        table: Mapping[str, Name],
+        start: int = START,
     ) -> list[Section]:
         if query is UNTOUCHED or query.is_arithmetic:
             return []
@@ -161,12 +224,10 @@ class QueryFiles:
             for position, fact in enumerate(query.facts)
         ]
         is_step = obligation.action not in (INITIATION, IMPLICATION)
+        assumed = f"Lemmas, assumed {name_of_point(start)}" if is_step else "Lemmas"
         return [
             Section("Axioms", list(map(self._axiom, self.encoding.axioms))),
-            Section(
-                "Lemmas, assumed before the step" if is_step else "Lemmas",
-                list(map(self._lemma, lemmas)),
-            ),
+            Section(assumed, list(map(self._lemma, lemmas))),
             Section(f"The step: {obligation.action}" if is_step else "Conditions", facts),
         ]
 

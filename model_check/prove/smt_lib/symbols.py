@@ -27,6 +27,7 @@ from ionian.model_check.prove.smt_lib.names import without_marks
 from ionian.model_check.prove.smt_lib.terms import Symbol
 
 _OF_THE_ENCODING = {
+    r"(.*)!earlier(.*)": r"\1\2 as it was before the step",
     r"le_.*": "a <= b",
     r"plus!.*": "a + b, or the greatest element if that is less",
     r"minus!.*": "a - b, or the least element if that is more",

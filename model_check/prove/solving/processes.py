@@ -41,6 +41,8 @@ class Task:
     """Whether to look for a run that makes a lemma false, if one of its obligations resists."""
     excluded: frozenset[str] = frozenset()
     """The lemmas that may not be assumed."""
+    hints_of_calls: Mapping[Obligation, Discharge] = field(default_factory=dict)
+    """For the parts of an action: the hints of the inherited actions."""
 
 
 def _begin(task: Task) -> Callable[[_Job], _Outcome]:
@@ -54,6 +56,7 @@ def _discharger(task: Task) -> Callable[[_Job], _Outcome]:
     protocol, limits = task.load(), task.limits
     prover = Prover(protocol, task.without, limits)
     prover.excluded = task.excluded
+    prover.parts.hints = task.hints_of_calls
     if task.searches_runs:
         prover.falsify = LemmaSearch(protocol, task.without, limits.timeout, limits.memory).find
     cache = None if task.caching is Caching.OFF else ObligationCache(prover.known, limits.seed)
