@@ -603,7 +603,7 @@ def _print_stats(out: Console, proof: Proof) -> None:
         style="dim",
     )
     out.print()
-    queries = sum(len(f.support) for f in proof.outcomes if f.discharged)
+    queries = sum(f.query_count for f in proof.outcomes if f.discharged)
     put(
         out,
         f"{number(queries)} queries proved; seed {proof.limits.seed}, "
