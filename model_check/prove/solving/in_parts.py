@@ -136,7 +136,7 @@ class PartProver:
             supports[position % len(supports)] if supports and count % len(supports) == 0 else None
         )
         seconds = sum(hint.seconds for hint in hints)
-        with prover.without(without):
+        with prover.excluding(without):
             return prover.support_of(case.query, case.obligation, known, likely, seconds)
 
 
