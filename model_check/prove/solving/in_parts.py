@@ -6,7 +6,6 @@ lemma. So the result shows just what the whole obligation claims: the step prese
 the lemmas of the support hold before the step.
 """
 
-from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
@@ -122,22 +121,26 @@ class PartProver:
         self, cases: Sequence[Case], number: int, without: frozenset[str]
     ) -> Support | None:
         case, prover = cases[number], self._prover
-        actions = dict.fromkeys(
-            case.calls if case.obligation.action != IMPLICATION else [IMPLICATION]
-        )
+        is_of_one_state = case.obligation.action == IMPLICATION
+        actions = (IMPLICATION,) if is_of_one_state else dict.fromkeys(case.calls)
         asked = (Obligation(action, case.obligation.lemma) for action in actions)
         hints = [self.hints[each] for each in asked if each in self.hints]
         supports = [support for hint in hints for support in hint.support]
         likely = tuple(dict.fromkeys(name for support in supports for name in support))
-        # The paths of a call are repeated for each way to reach it.
-        kinds = [(each.start, each.obligation, each.calls) for each in cases]
-        count, position = Counter(kinds)[kinds[number]], kinds[:number].count(kinds[number])
-        known = (
-            supports[position % len(supports)] if supports and count % len(supports) == 0 else None
-        )
+        known = _for_its_path(cases, number, supports)
         seconds = sum(hint.seconds for hint in hints)
         with prover.excluding(without):
             return prover.support_of(case.query, case.obligation, known, likely, seconds)
+
+
+def _for_its_path(
+    cases: Sequence[Case], number: int, supports: Sequence[Support]
+) -> Support | None:
+    """The hint for a case. The paths of a call are repeated for each way to reach the call."""
+    kinds = [(each.start, each.obligation, each.calls) for each in cases]
+    if not supports or kinds.count(kinds[number]) % len(supports):
+        return None
+    return supports[kinds[:number].count(kinds[number]) % len(supports)]
 
 
 def _key_of(case: Case, cache: ObligationCache) -> str:
