@@ -140,3 +140,14 @@ def test_a_queue_is_proved_to_be_the_rest_of_a_log(load_spec):
     text = spec_with(QUEUE, IS_THE_REST).replace("Map[Node, Seq[Index, Term]]", "Seq[Index, Term]")
     text = text.replace("{n: [] for n in Node}", "[]").replace("self.log[n]", "self.log")
     assert prove(load_spec(text).P).verdict == "proved"
+
+
+@pytest.mark.parametrize(("guard", "verdict"), [("t > 0", "proved"), ("True", "violated")])
+def test_a_slice_of_a_sequence_that_exceeds_its_sort(guard, verdict, load_spec):
+    """The finite structures of the comparison have no room for such a sequence."""
+    lines = (
+        "require(t > 0); self.rest.append(t)",
+        f"require({guard}); self.rest = self.rest.append(t)[1:]",
+    )
+    spec = load_spec(spec_with(lines, "all(e > 0 for e in self.rest)")).P
+    assert prove(spec).verdict == verdict
