@@ -119,12 +119,25 @@ def leads_to[F: Callable[..., Any]](method: F) -> F:
     return Mark("leads_to")(method)
 
 
-def lemma[F: Callable[..., Any]](topic: str, *, uses: tuple[str, ...] = ()) -> Callable[[F], F]:
-    """An invariant that a proof relies on, grouped by topic.
+@overload
+def lemma[F: Callable[..., Any]](topic: F, /) -> F: ...
+
+
+@overload
+def lemma[F: Callable[..., Any]](
+    topic: str = "", *, uses: tuple[str, ...] = ()
+) -> Callable[[F], F]: ...
+
+
+def lemma[F: Callable[..., Any]](
+    topic: F | str = "", *, uses: tuple[str, ...] = ()
+) -> F | Callable[[F], F]:
+    """An invariant that a proof relies on. `@lemma("votes")` lists it under that topic.
 
     The prover tries the lemmas in `uses` first.
     """
-    return Mark("lemma", topic, uses) if uses else _with_argument("lemma", topic)
+    is_method = callable(topic) or hasattr(topic, "__get__")
+    return cast(F, Mark("lemma", "")(topic)) if is_method else Mark("lemma", topic, uses)
 
 
 def refines[F: Callable[..., Any]](abstract: "type[Protocol]") -> Callable[[F], F]:  # noqa: UP037  # users' tools evaluate it

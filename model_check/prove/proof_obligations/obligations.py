@@ -20,6 +20,7 @@ from ionian.model_check.prove.encoding.configurations import as_hypothesis
 from ionian.model_check.prove.encoding.environment import Frame, Ground, State
 from ionian.model_check.prove.encoding.formulas import Formulas
 from ionian.model_check.prove.encoding.labels import Label, NameListener
+from ionian.model_check.prove.encoding.offsets import declare_needed_offsets
 from ionian.model_check.prove.encoding.relevant_axioms import Relevance
 from ionian.model_check.prove.encoding.sort_bounds import body_of, in_scope
 from ionian.model_check.prove.encoding.sort_order import order_of
@@ -182,6 +183,7 @@ class Encoding:
         self.universe = Universe(self.ir, order_of(protocol), without)
         self.universe.names = self.names
         self.universe.axioms.extend(threshold_axioms(self.universe))
+        declare_needed_offsets(self.universe)
         self.signature = self.signature_class(self.universe)
         self.formulas = Formulas(self.universe, self.signature, without)
         self.steps = Steps(self.formulas)
@@ -252,10 +254,11 @@ class Encoding:
                 found = []
                 self.impossible[action] = []
                 for path in self.steps.paths(self.ir.action(action), self.state):
-                    (found if self._possible(path) else self.impossible[action]).append(path)
+                    (found if self.is_possible(path) else self.impossible[action]).append(path)
             return found, next(names)
 
-    def _possible(self, path: Path) -> bool:
+    def is_possible(self, path: Path) -> bool:
+        """False if Z3 finds that the conditions of a path contradict each other."""
         return not self.are_contradictory([*self.axioms_for(path.facts), *path.facts])
 
     def queries(self, obligation: Obligation) -> list[Query]:
@@ -273,15 +276,15 @@ class Encoding:
                     for ground, claim in self._undefined(obligation, paths)
                     if not z3.is_false(claim)
                 ]
-            found = []
-            for path in paths:
-                if self._leaves_alone(obligation, path):
-                    found.append(UNTOUCHED)
-                    continue
-                ground = path.ground.copy(goal=True)
-                goals = self._negated_goals(obligation, path.frame.state, ground)
-                found += [Query.of(ground, goal) for goal in goals]
-            return found
+            return [query for path in paths for query in self.queries_on(path, obligation)]
+
+    def queries_on(self, path: Path, obligation: Obligation) -> list[Query]:
+        """The queries of a property or a mapping for one path."""
+        if self._leaves_alone(obligation, path):
+            return [UNTOUCHED]
+        ground = path.ground.copy(goal=True)
+        goals = self._negated_goals(obligation, path.frame.state, ground)
+        return [Query.of(ground, goal) for goal in goals]
 
     def _leaves_alone(self, obligation: Obligation, path: Path) -> bool:
         """Whether a path of an action writes nothing that the lemma reads."""
