@@ -17,6 +17,7 @@ from ionian.language.errors import is_shipped
 from ionian.model_check.checking.proof_outcome import ProofOutcome
 from ionian.model_check.prove.hints.proof_hints import hint_warnings, read_hints, with_supports
 from ionian.model_check.prove.hints.related_lemmas import related_lemmas
+from ionian.model_check.prove.preparation.inheritance import replaceable_lemmas
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
@@ -270,8 +271,9 @@ class _Search:
         Shipped hints are minimal, but those for a user's action name all the user's lemmas.
         """
         own = {p.name for p in self.proof.ir.properties if not is_shipped(p.place.file)}
-        hints = {o: each for o, each in self.task.hints.items() if o.lemma not in own}
-        named = with_supports({*self.goals.required, DEFINED}, hints) - own
+        spare = own | replaceable_lemmas(self.proof)
+        hints = {o: each for o, each in self.task.hints.items() if o.lemma not in spare}
+        named = with_supports({*self.goals.required, DEFINED}, hints) - spare
         return {*self.goals.required, *arithmetic_of(self.proof), *named}
 
     def _exclude(self, lemmas: frozenset[str]) -> None:

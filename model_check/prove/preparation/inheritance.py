@@ -8,6 +8,14 @@ from ionian.language.errors import is_shipped
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol
 
+REPLACEABLE = "__replaceable_lemmas__"
+"""The attribute in which a joined class lists the shipped lemmas that others may replace."""
+
+
+def replaceable_lemmas(proof: type[Protocol]) -> frozenset[str]:
+    """The shipped lemmas that a proof may do without, even if its hints name them."""
+    return frozenset(getattr(proof, REPLACEABLE, ()))
+
 
 @dataclass(frozen=True)
 class Inheritance:
