@@ -3,6 +3,7 @@
 `python -m ionian.generate` renews all that is stale. Tests fail until then, and name this command.
 
 - `stale_hints.py`: the hints and counterexamples of the shipped proofs.
+- `weaker_hints.py`: the hints of the weaker lemmas that an edited spec gets.
 - `unedited.py`: the digests by which a check tells a shipped spec from an edited one.
 - `scope_runs.py`: the runs that show which rules the listed scopes test.
 - `core_pages.py`: the reference of each core, which `docstrings.py` reads from its source.

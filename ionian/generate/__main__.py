@@ -17,6 +17,7 @@ from ionian.generate import (
     scope_runs,
     stale_hints,
     unedited,
+    weaker_hints,
 )
 from ionian.generate.clone import require_clone
 from ionian.shipped_proofs.rules import runs
@@ -34,7 +35,7 @@ def _renew_transcripts() -> None:
 
 
 STAGES = {
-    "hints": (stale_hints.main, unedited.renew_if_safe),
+    "hints": (stale_hints.main, weaker_hints.main, unedited.renew_if_safe),
     "runs": (runs.renew, scope_runs.main),
     "pages": (
         commands.main,

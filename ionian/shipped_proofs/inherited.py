@@ -10,14 +10,20 @@ from functools import partial
 from typing import Any
 
 from ionian.language import ir
+from ionian.language.errors import is_shipped
 from ionian.language.introspection.inline_names import is_inline
 from ionian.language.introspection.marks import is_generated
 from ionian.language.introspection.parse_record import reading_of
 from ionian.language.protocol import joined_class
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_broken_lemmas
 from ionian.model_check.prove.encoding.sort_order import default_order
-from ionian.model_check.prove.hints.proof_hints import read_hints, users_of, with_users
-from ionian.model_check.prove.preparation.inheritance import Inheritance
+from ionian.model_check.prove.hints.proof_hints import (
+    read_hints,
+    users_of,
+    with_supports,
+    with_users,
+)
+from ionian.model_check.prove.preparation.inheritance import Inheritance, replaceable_lemmas
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof import prove
@@ -29,7 +35,8 @@ from ionian.model_check.shared.running.trace import Trace, base_suffix, shipped_
 from ionian.model_check.shared.verdicts.same_spec import check_fits_shipped_proof, is_proof_of
 from ionian.platforms.progress import announce
 from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
-from ionian.shipped_proofs.of_a_spec import has_lemmas
+from ionian.shipped_proofs.of_a_spec import has_lemmas, shipped_original
+from ionian.shipped_proofs.weaker_lemmas import weaker_forms_for, with_weaker_lemmas
 from ionian.spec.language import Protocol, SpecError
 from ionian.type_hints import annotations_of
 
@@ -37,8 +44,66 @@ type Load = Callable[[], type[Protocol]]
 
 
 def prove_with_inherited(load: Load, **options: Any) -> Proof:
-    """Like `prove` with its first search. A subclass of a shipped spec gets that spec's lemmas."""
+    """Like `prove` with its first search. A subclass of a shipped spec gets that spec's lemmas.
 
+    If that fails at a lemma with a weaker form, the proof is tried with the weaker forms.
+    """
+    first = _with_shipped_lemmas(load, options)
+    if not _may_try_again(first) or first.without or (first.inherited and first.inherited.obstacle):
+        return first
+    whole = partial(with_inherited, load)
+    if (forms := weaker_forms_for(whole())) is None:
+        return first
+    drops_a_strong_one = not forms.strong.isdisjoint(load().dropped_lemmas)
+    if not drops_a_strong_one and (first.selection.actions or not _failed(first) & forms.strong):
+        return first
+    second = _with_weaker_lemmas(load, first, options)
+    own = {claim.name for claim in second.protocol.ir.safety_properties if not claim.topic}
+    # If both lose a property, the first attempt names a lemma that the chapters explain.
+    return second if drops_a_strong_one or not own & unproved(second) else first
+
+
+def _may_try_again(proof: Proof) -> bool:
+    return bool(proof.open) and not proof.stopped and proof.verdict != "violated"
+
+
+def _failed(proof: Proof) -> set[str]:
+    """The claims that are false or have an open obligation, in this or an earlier attempt."""
+    if proof.false_lemma is not None:
+        return {proof.false_lemma.trace.violates}
+    dropped = proof.inherited.dropped if proof.inherited else ()
+    return {*dropped, *(outcome.obligation.lemma for outcome in proof.open)}
+
+
+def _with_weaker_lemmas(load: Load, first: Proof, options: Mapping[str, Any]) -> Proof:
+    """Leaves out each shipped lemma that fails, for as long as the others may do without it."""
+    spec, whole = load(), partial(with_inherited, load)
+    name = shipped_original(spec)
+    announce(f"trying the weaker lemmas of {name}")
+    weaker = with_weaker_lemmas(whole)
+    spare = _spare_lemmas(weaker).difference(first.selection.lemmas)
+    seconds = first.seconds
+    dropped = set[str]() if first.selection.actions else unproved(first) & spare
+    while True:
+        names = tuple(claim.name for claim in weaker.ir.properties if claim.name in dropped)
+        proof = prove(partial(with_weaker_lemmas, whole, names), searches_first=True, **options)
+        seconds += proof.seconds
+        if not _may_try_again(proof) or proof.selection.actions or not _failed(proof) & spare:
+            inherited = Inheritance(name, find_protocol(name), spec, names)
+            return replace(proof, seconds=seconds, inherited=inherited)
+        dropped |= unproved(proof) & spare
+
+
+def _spare_lemmas(proof: type[Protocol]) -> set[str]:
+    """The shipped lemmas that no property and no mapping needs, or that others may replace."""
+    spec, replaceable = proof.ir, replaceable_lemmas(proof)
+    shipped = {p.name for p in spec.properties if p.topic and is_shipped(p.place.file)}
+    goals = {each.name for each in (*spec.safety_properties, *spec.refinements)} - shipped
+    hints = {o: hint for o, hint in read_hints(proof).items() if o.lemma not in replaceable}
+    return shipped - (with_supports(goals, hints) - replaceable)
+
+
+def _with_shipped_lemmas(load: Load, options: Mapping[str, Any]) -> Proof:
     def attempt(which: Load) -> Proof:
         return prove(which, searches_first=True, **options)
 
