@@ -56,6 +56,7 @@ class _Lemmas:
     @cached_property
     def _proof(self) -> type[Protocol]:
         from ionian.shipped_proofs.inherited import with_inherited  # noqa: PLC0415  # imports Z3
+        from ionian.shipped_proofs.weaker_lemmas import with_weaker_lemmas  # noqa: PLC0415  # as above
 
         own = proof_in_file(self.spec)
         if not has_proof(self.spec):
@@ -64,8 +65,8 @@ class _Lemmas:
             raise SpecError(f"it lacks the lemmas of {parent}, so it needs a `{needed}`")
         try:
             if (name := shipped_name(own)) in SHIPPED:
-                return shipped_proof(name)
-            return with_inherited(lambda: own) if self.inherits else own
+                return with_weaker_lemmas(lambda: shipped_proof(name))
+            return with_weaker_lemmas(lambda: with_inherited(lambda: own)) if self.inherits else own
         except (ImportError, AttributeError, NameError, TypeError) as error:
             # An edit of a shipped spec may have removed what its proof uses.
             raise SpecError(f"its proof cannot be imported: {error}") from None

@@ -2,8 +2,6 @@
 
 The answer differs from the first only after a vote in that ballot, whose leader has then made its
 one proposal. All steps of Paxos remain.
-
-The proof may be lost: a promise can now report a vote of its own ballot.
 """
 
 from ionian import action, require
