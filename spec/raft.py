@@ -410,6 +410,15 @@ class Raft(Protocol):
             self.next_index[n, p] = Index(0)
             self.match_index[n, p] = Index(0)
 
+    @inline
+    def append_next_entry(self, n: Node, v: Value) -> None:
+        """Leader n appends an entry of its term to its log, as in `client_request`.
+
+        A variant in which a leader appends in another step calls this method. The proof then
+        records the entry in its history.
+        """
+        self.log[n] = self.log[n].append(Entry(self.current_term[n], v))
+
     def store(self, n: Node, m: AppendEntries) -> None:
         """Store a request's entries and commit index (AppendEntries RPC, receiver rules 3 to 5)."""
         conflict = first(

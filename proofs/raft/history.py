@@ -89,6 +89,13 @@ class RaftHistory(Raft):
         if accepts:
             self.acked[n, m.term] = max(self.acked[n, m.term], m.entries.last)
 
+    @inline
+    def append_next_entry(self, n: Node, v: Value) -> None:
+        """The history of `client_request`. That action has its own, as a variant may replace it."""
+        super().append_next_entry(n, v)
+        self.leader_log[self.current_term[n]] = self.log[n]
+        self.acked[n, self.current_term[n]] = self.log[n].last
+
     @inline(uses=("logs_follow_leaders", "leader_has_its_log"))
     def commit_next_entry(self, n: Node, i: Index) -> None:
         """A commitment counts for this and all later terms."""

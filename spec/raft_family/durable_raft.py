@@ -555,6 +555,13 @@ class DurableRaft(DeployedRaft, variant=True):
     # --- Helpers
 
     @inline
+    def append_next_entry(self, n: Node, v: Value) -> None:
+        """The new entry gives a lease, as in `client_request`."""
+        super().append_next_entry(n, v)
+        if self.leases:
+            self.lease_began[n, self.log[n].last] = self.true_time
+
+    @inline
     def rely_on_disk(self, n: Node, i: Index) -> None:
         """For a variant: this step happens only after node n has written its entry i."""
         require(self.is_on_disk(n, i))

@@ -13,6 +13,7 @@ from ionian.spec.language import (
     action,
     configuration,
     in_force,
+    inline,
     is_majority,
     is_quorum,
     require,
@@ -116,6 +117,14 @@ class RaftWithMembers(Raft):
         self.configuration[self.current_term[n], self.log[n].last] = new
 
     # --- Helpers
+
+    @inline
+    def append_next_entry(self, n: Node, v: Value) -> None:
+        """The new entry keeps the configuration, as in `client_request`."""
+        super().append_next_entry(n, v)
+        if self.members:
+            last = self.log[n].last
+            self.configuration[self.current_term[n], last] = self.configuration_at(n, last - 1)
 
     def has_quorum(self, n: Node, supporters: Set[Node]) -> bool:
         """Whether supporters are a quorum."""

@@ -39,7 +39,7 @@ MEMBERS = {
         self.NAME = False
 """,
 }
-OF_SPECS = ("commit_next_entry", "commit_bound", "rely_on_disk")
+OF_SPECS = ("commit_next_entry", "append_next_entry", "commit_bound", "rely_on_disk")
 OF_PROOFS = (
     "raise_commit_points",
     "add_commit_record",
