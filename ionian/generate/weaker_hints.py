@@ -8,7 +8,6 @@ from dataclasses import replace
 
 import click
 
-from ionian.generate.proof_hints import PATIENCE
 from ionian.model_check.prove.hints.proof_hints import (
     hints_file_of,
     hints_text,
@@ -76,19 +75,23 @@ def _hint_for(obligation: Obligation, forms: WeakerForms, prover: Prover) -> Dis
                 f"{obligation.label} is open in {forms.proof.__name__} with the lemmas of "
                 f"{strong.label}. Name those that it also needs in the `uses` of a weaker lemma."
             )
-        supports.append(prover.minimal(query, support, PATIENCE))
+        supports.append(support)
     return Discharge(obligation, "unsat", seconds, tuple(supports))
 
 
 def _weakest_first(
     obligation: Obligation, known: Support, forms: WeakerForms, prover: Prover
 ) -> list[Support]:
-    """A support with the first weaker form of each strong lemma, with the last, and with none."""
+    """A support with the first weaker form of each strong lemma, with the last, and with none.
+
+    Each comes without and with the `uses` of its weaker lemmas.
+    """
     last = {strong: weak for weak, strong in forms.implied_by.items()}
     first = {strong: weak for weak, strong in reversed([*forms.implied_by.items()])}
     stated, choices = prover.encoding.properties, []
     for weaker in (first, last, {}):
-        names = [obligation.lemma, *(weaker.get(name, name) for name in known)]
-        names += [used for name in forms.implied_by if name in names for used in stated[name].uses]
-        choices.append(tuple(dict.fromkeys(names)))
+        names = [weaker.get(name, name) for name in known]
+        names += [obligation.lemma] if obligation.lemma in forms.weak else []
+        uses = [used for name in forms.implied_by if name in names for used in stated[name].uses]
+        choices += [tuple(dict.fromkeys(names)), tuple(dict.fromkeys((*names, *uses)))]
     return list(dict.fromkeys(choices))

@@ -27,6 +27,7 @@ from ionian.model_check.prove.preparation.inheritance import Inheritance, replac
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.other_bases import extends_a_proof
@@ -46,21 +47,39 @@ type Load = Callable[[], type[Protocol]]
 def prove_with_inherited(load: Load, **options: Any) -> Proof:
     """Like `prove` with its first search. A subclass of a shipped spec gets that spec's lemmas.
 
-    If that fails at a lemma with a weaker form, the proof is tried with the weaker forms.
+    If it has dropped a strong lemma, or one fails, it also gets the weaker forms.
     """
-    first = _with_shipped_lemmas(load, options)
-    if not _may_try_again(first) or first.without or (first.inherited and first.inherited.obstacle):
-        return first
-    whole = partial(with_inherited, load)
-    if (forms := weaker_forms_for(whole())) is None:
-        return first
-    drops_a_strong_one = not forms.strong.isdisjoint(load().dropped_lemmas)
-    if not drops_a_strong_one and (first.selection.actions or not _failed(first) & forms.strong):
-        return first
-    second = _with_weaker_lemmas(load, first, options)
-    own = {claim.name for claim in second.protocol.ir.safety_properties if not claim.topic}
+    selection = options.get("selection", Selection())
+    may_weaken = not options.get("without")  # a removed rule is a question about the shipped proof
+    dropped = load().dropped_lemmas
+    if may_weaken and dropped and _strong_lemmas(load).intersection(dropped):
+        weaker = _with_weaker_lemmas(load, (), options)
+        if not _may_try_again(weaker) or selection.actions:
+            return weaker
+        plain = _with_shipped_lemmas(load, options)
+        return weaker if _may_try_again(plain) else plain
+    plain = _with_shipped_lemmas(load, options)
+    may_weaken = may_weaken and _may_try_again(plain) and not selection.actions
+    if not may_weaken or not _failed(plain) & _strong_lemmas(load):
+        return plain
+    announce("trying weaker forms of the shipped lemmas")
+    weaker = _with_weaker_lemmas(load, unproved(plain), options)
+    own = {claim.name for claim in weaker.protocol.ir.safety_properties if not claim.topic}
     # If both lose a property, the first attempt names a lemma that the chapters explain.
-    return second if drops_a_strong_one or not own & unproved(second) else first
+    if own & unproved(weaker) and _may_try_again(weaker):
+        return plain
+    return replace(weaker, seconds=plain.seconds + weaker.seconds)
+
+
+def _strong_lemmas(load: Load) -> frozenset[str]:
+    """The lemmas of a class for which it can get weaker forms."""
+    try:
+        forms = weaker_forms_for(whole := with_inherited(load))
+        if forms is not None:
+            check_provable(provable_part(lambda: whole))
+    except SpecError:
+        return frozenset()
+    return forms.strong if forms else frozenset()
 
 
 def _may_try_again(proof: Proof) -> bool:
@@ -68,27 +87,23 @@ def _may_try_again(proof: Proof) -> bool:
 
 
 def _failed(proof: Proof) -> set[str]:
-    """The claims that are false or have an open obligation, in this or an earlier attempt."""
+    """The claims that are false or have an open obligation."""
     if proof.false_lemma is not None:
         return {proof.false_lemma.trace.violates}
-    dropped = proof.inherited.dropped if proof.inherited else ()
-    return {*dropped, *(outcome.obligation.lemma for outcome in proof.open)}
+    return {outcome.obligation.lemma for outcome in proof.open}
 
 
-def _with_weaker_lemmas(load: Load, first: Proof, options: Mapping[str, Any]) -> Proof:
-    """Leaves out each shipped lemma that fails, for as long as the others may do without it."""
+def _with_weaker_lemmas(load: Load, lost: Collection[str], options: Mapping[str, Any]) -> Proof:
+    """Leaves out each shipped lemma that is lost or fails, if the others may do without it."""
     spec, whole = load(), partial(with_inherited, load)
-    name = shipped_original(spec)
-    announce(f"trying the weaker lemmas of {name}")
-    weaker = with_weaker_lemmas(whole)
-    spare = _spare_lemmas(weaker).difference(first.selection.lemmas)
-    seconds = first.seconds
-    dropped = set[str]() if first.selection.actions else unproved(first) & spare
+    name, selection = shipped_original(spec), options.get("selection", Selection())
+    spare = _spare_lemmas(with_weaker_lemmas(whole)).difference(selection.lemmas)
+    dropped, seconds = spare.intersection(lost), 0.0
     while True:
-        names = tuple(claim.name for claim in weaker.ir.properties if claim.name in dropped)
+        names = tuple(sorted(dropped))
         proof = prove(partial(with_weaker_lemmas, whole, names), searches_first=True, **options)
         seconds += proof.seconds
-        if not _may_try_again(proof) or proof.selection.actions or not _failed(proof) & spare:
+        if not _may_try_again(proof) or selection.actions or not _failed(proof) & spare:
             inherited = Inheritance(name, find_protocol(name), spec, names)
             return replace(proof, seconds=seconds, inherited=inherited)
         dropped |= unproved(proof) & spare

@@ -19,6 +19,7 @@ from ionian.shipped_proofs.of_a_spec import shipped_original
 from ionian.spec.language import Protocol, SpecError
 
 CLASSES = {
+    "raft": "ionian.proofs.raft.weaker:WeakerRaftProof",
     "paxos": "ionian.proofs.paxos.weaker:WeakerPaxosProof",
     "flexible-paxos": "ionian.proofs.paxos.weaker:WeakerPaxosProof",
     "multi-paxos": "ionian.proofs.paxos.multi_paxos.weaker:WeakerMultiPaxosProof",
@@ -28,7 +29,7 @@ CLASSES = {
 
 @dataclass(frozen=True)
 class WeakerForms:
-    """A subclass of a shipped proof, and for each of its lemmas the strong one that implies it."""
+    """A subclass of a shipped proof, and for each weaker lemma the strong one that implies it."""
 
     proof: type[Protocol]
     implied_by: Mapping[str, str] = field(compare=False)
@@ -42,8 +43,9 @@ class WeakerForms:
 
     @property
     def weak(self) -> frozenset[str]:
-        """The names of the weaker lemmas."""
-        return frozenset(self.implied_by)
+        """The names of the weaker lemmas, and of those that only they use."""
+        members = vars(self.proof).items()
+        return frozenset(name for name, member in members if kind_within(member) == "lemma")
 
     @property
     def strong(self) -> frozenset[str]:

@@ -17,7 +17,7 @@ IMPLIED_BY = {
     "promises_report_no_later_vote": "promises_report_votes",
     "no_lower_ballot_disagrees": "proposals_are_safe",
 }
-"""For each lemma here: the one that implies it. Of two forms, the weakest comes first."""
+"""For each weaker lemma: the one that implies it. Of two forms, the weakest comes first."""
 
 
 class WeakerPaxosProof(PaxosProof):

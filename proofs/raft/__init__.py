@@ -5,6 +5,7 @@
 - `election_safety.py`, `log_matching.py`, `leader_completeness.py`: each has a theorem, a sketch of
   its proof, and its lemmas. The last also has those of state machine safety.
 - `proof.py`: the whole proof, `RaftProof`, with the list of claims that need no induction.
+- `weaker.py`: weaker forms of some lemmas, for edits of the spec.
 - `pre_vote.py`: the same proof for Raft with PreVote.
 - `properties/`: the argument for each property, and runs that break it.
 - `one_page/`: the proof of Raft without messages, which shows the idea of the whole proof.

@@ -14,7 +14,7 @@ IMPLIED_BY = {
     "promises_report_proposals": "promises_report_votes",
     "no_lower_ballot_disagrees": "proposals_are_safe",
 }
-"""For each lemma here: the one that implies it."""
+"""For each weaker lemma: the one that implies it."""
 
 
 class WeakerMultiPaxosProof(MultiPaxosProof):
