@@ -39,7 +39,7 @@ def stale_obligations(forms: WeakerForms) -> list[Obligation]:
     """Those that have no hint of their own, or one that names a lost lemma."""
     spec = forms.proof.ir
     own = own_hints(forms.proof)
-    known = {each.name for each in (*spec.properties, *spec.variables)}
+    known = {each.name for each in spec.properties} | {each.name for each in spec.variables}
     return [o for o in _covered(forms) if o not in own or not _used_by(own[o]) <= known]
 
 

@@ -113,7 +113,8 @@ def _spare_lemmas(proof: type[Protocol]) -> set[str]:
     """The shipped lemmas that no property and no mapping needs, or that others may replace."""
     spec, replaceable = proof.ir, replaceable_lemmas(proof)
     shipped = {p.name for p in spec.properties if p.topic and is_shipped(p.place.file)}
-    goals = {each.name for each in (*spec.safety_properties, *spec.refinements)} - shipped
+    goals = {p.name for p in spec.safety_properties} - shipped
+    goals |= {mapping.name for mapping in spec.refinements}
     hints = {o: hint for o, hint in read_hints(proof).items() if o.lemma not in replaceable}
     return shipped - (with_supports(goals, hints) - replaceable)
 
