@@ -10,17 +10,24 @@ from functools import partial
 from typing import Any
 
 from ionian.language import ir
+from ionian.language.errors import is_shipped
 from ionian.language.introspection.inline_names import is_inline
 from ionian.language.introspection.marks import is_generated
 from ionian.language.introspection.parse_record import reading_of
 from ionian.language.protocol import joined_class
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_broken_lemmas
 from ionian.model_check.prove.encoding.sort_order import default_order
-from ionian.model_check.prove.hints.proof_hints import read_hints, users_of, with_users
-from ionian.model_check.prove.preparation.inheritance import Inheritance
+from ionian.model_check.prove.hints.proof_hints import (
+    read_hints,
+    users_of,
+    with_supports,
+    with_users,
+)
+from ionian.model_check.prove.preparation.inheritance import Inheritance, replaceable_lemmas
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.other_bases import extends_a_proof
@@ -29,7 +36,8 @@ from ionian.model_check.shared.running.trace import Trace, base_suffix, shipped_
 from ionian.model_check.shared.verdicts.same_spec import check_fits_shipped_proof, is_proof_of
 from ionian.platforms.progress import announce
 from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
-from ionian.shipped_proofs.of_a_spec import has_lemmas
+from ionian.shipped_proofs.of_a_spec import has_lemmas, shipped_original
+from ionian.shipped_proofs.weaker_lemmas import weaker_forms_for, with_weaker_lemmas
 from ionian.spec.language import Protocol, SpecError
 from ionian.type_hints import annotations_of
 
@@ -37,8 +45,81 @@ type Load = Callable[[], type[Protocol]]
 
 
 def prove_with_inherited(load: Load, **options: Any) -> Proof:
-    """Like `prove` with its first search. A subclass of a shipped spec gets that spec's lemmas."""
+    """Like `prove` with its first search. A subclass of a shipped spec gets that spec's lemmas.
 
+    If it has dropped a strong lemma, or one fails, it also gets the weaker forms.
+    """
+    selection = options.get("selection", Selection())
+    may_weaken = not options.get("without")  # a removed rule is a question about the shipped proof
+    dropped = load().dropped_lemmas
+    if may_weaken and dropped and _strong_lemmas(load).intersection(dropped):
+        weaker = _with_weaker_lemmas(load, (), options)
+        if not _may_try_again(weaker) or selection.actions:
+            return weaker
+        plain = _with_shipped_lemmas(load, options)
+        return weaker if _may_try_again(plain) else plain
+    plain = _with_shipped_lemmas(load, options)
+    may_weaken = may_weaken and _may_try_again(plain) and not selection.actions
+    if not may_weaken or not _failed(plain) & _strong_lemmas(load):
+        return plain
+    announce("trying weaker forms of the shipped lemmas")
+    weaker = _with_weaker_lemmas(load, unproved(plain), options)
+    own = {claim.name for claim in weaker.protocol.ir.safety_properties if not claim.topic}
+    # If both lose a property, the first attempt names a lemma that the chapters explain.
+    if own & unproved(weaker) and _may_try_again(weaker):
+        return plain
+    return replace(weaker, seconds=plain.seconds + weaker.seconds)
+
+
+def _strong_lemmas(load: Load) -> frozenset[str]:
+    """The lemmas of a class for which it can get weaker forms."""
+    try:
+        forms = weaker_forms_for(whole := with_inherited(load))
+        if forms is not None:
+            check_provable(provable_part(lambda: whole))
+    except SpecError:
+        return frozenset()
+    return forms.strong if forms else frozenset()
+
+
+def _may_try_again(proof: Proof) -> bool:
+    return bool(proof.open) and not proof.stopped and proof.verdict != "violated"
+
+
+def _failed(proof: Proof) -> set[str]:
+    """The claims that are false or have an open obligation."""
+    if proof.false_lemma is not None:
+        return {proof.false_lemma.trace.violates}
+    return {outcome.obligation.lemma for outcome in proof.open}
+
+
+def _with_weaker_lemmas(load: Load, lost: Collection[str], options: Mapping[str, Any]) -> Proof:
+    """Leaves out each shipped lemma that is lost or fails, if the others may do without it."""
+    spec, whole = load(), partial(with_inherited, load)
+    name, selection = shipped_original(spec), options.get("selection", Selection())
+    spare = _spare_lemmas(with_weaker_lemmas(whole)).difference(selection.lemmas)
+    dropped, seconds = spare.intersection(lost), 0.0
+    while True:
+        names = tuple(sorted(dropped))
+        proof = prove(partial(with_weaker_lemmas, whole, names), searches_first=True, **options)
+        seconds += proof.seconds
+        if not _may_try_again(proof) or selection.actions or not _failed(proof) & spare:
+            inherited = Inheritance(name, find_protocol(name), spec, names)
+            return replace(proof, seconds=seconds, inherited=inherited)
+        dropped |= unproved(proof) & spare
+
+
+def _spare_lemmas(proof: type[Protocol]) -> set[str]:
+    """The shipped lemmas that no property and no mapping needs, or that others may replace."""
+    spec, replaceable = proof.ir, replaceable_lemmas(proof)
+    shipped = {p.name for p in spec.properties if p.topic and is_shipped(p.place.file)}
+    goals = {p.name for p in spec.safety_properties} - shipped
+    goals |= {mapping.name for mapping in spec.refinements}
+    hints = {o: hint for o, hint in read_hints(proof).items() if o.lemma not in replaceable}
+    return shipped - (with_supports(goals, hints) - replaceable)
+
+
+def _with_shipped_lemmas(load: Load, options: Mapping[str, Any]) -> Proof:
     def attempt(which: Load) -> Proof:
         return prove(which, searches_first=True, **options)
 
