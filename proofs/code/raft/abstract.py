@@ -41,8 +41,12 @@ class Segments(Abstract):
     """What a log knows of the sizes of its stored entries."""
 
     _max_bytes: Unread[int]
+    _wide_bytes: Unread[int]
     _starts: Unread[list[int]]
+    _wide_starts: Unread[list[int]]
     _room: Unread[int]
+    _extra: Unread[int]
+    _wide_extra: Unread[int]
 
 
 class Log(Abstract):
@@ -58,6 +62,7 @@ class Log(Abstract):
     _commands: list[bytes]
     _run_bytes: Unread[int | None]
     batch_bytes: Unread[int]
+    read_bytes: Unread[int]
     _segments: Segments
     configurations: Stored[Configurations]
 
@@ -82,6 +87,7 @@ class Raft(Abstract):
     random: Unread[Callable[[int], int]]
     tracer: Unread[None]
     _peers: Unread[frozenset[int]]
+    awaits_leader: Unread[bool]
     current_term: Public[int]
     voted_for: Public[int | None]
     log: Log

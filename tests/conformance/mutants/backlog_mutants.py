@@ -37,7 +37,7 @@ def _forgets_the_probe(send, node, p):
     return send(node, p)
 
 
-def _reads_all(_, segments, first, last):
+def _reads_all(_, segments, first, last, max_bytes):
     return last
 
 

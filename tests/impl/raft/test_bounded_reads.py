@@ -88,3 +88,32 @@ def test_the_bound_survives_conflicts_compactions_and_partial_writes(seed):
             assert found == commands[first - 1 :][: len(found)] != []
             assert sum(map(len, found)) <= BATCH
         assert max(storage.take(), default=0) <= 2 * BATCH
+
+
+@pytest.mark.parametrize("limit", [1, 100, 1200])
+def test_a_limit_on_bytes_in_flight_changes_no_local_read(limit):
+    """Those of a start, of applying, and of `entries`. Some entries are written after the start."""
+    stored, later = LENGTHS["mixed"][:100], [b"x" * n for n in LENGTHS["mixed"][100:200]]
+
+    def reads_with(limit):
+        storage = Counting(stored)
+        config = Config(1, (1,), max_batch_bytes=BATCH, max_inflight_bytes=limit)
+        node = Raft(config, storage, lambda _: 0)
+        node.campaign()
+        finish(node, storage)
+        node.propose_batch(later)
+        while node.has_ready():
+            finish(node, storage)
+        assert node.status().applied_index == 201
+        return [len(node.entries(first, 201)) for first in range(1, 202)], storage.reads
+
+    assert reads_with(limit) == reads_with(0)
+
+
+def test_a_small_batch_for_a_follower_needs_only_a_small_read():
+    storage = Counting([10] * 300)
+    config = Config(1, (1,), max_batch_bytes=BATCH, max_inflight_bytes=100)
+    log = Raft(config, storage, lambda _: 0).log
+    storage.take()
+    assert {len(log.entries(first, 300, log.batch_bytes)) for first in range(1, 290)} == {5}
+    assert max(storage.take()) <= 100

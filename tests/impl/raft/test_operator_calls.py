@@ -4,8 +4,17 @@ from dataclasses import FrozenInstanceError
 
 import pytest
 
-from ionian.impl.raft import Config, ConfigError, Event, FollowerStatus, Raft, Role, UsageError
-from tests.impl.raft.cluster import Cluster
+from ionian.impl.raft import (
+    ChangeInProgress,
+    Config,
+    ConfigError,
+    Event,
+    FollowerStatus,
+    Raft,
+    Role,
+    UsageError,
+)
+from tests.impl.raft.cluster import Cluster, node_with_log
 
 pytestmark = pytest.mark.inside
 
@@ -71,6 +80,58 @@ def test_a_campaign_deposes_no_healthy_leader():
         c[n].campaign()
         c.tick(1)
         assert [(c[n].leader, c[n].current_term) for n in c.ids] == [(1, 1)] * 3
+
+
+@pytest.mark.parametrize("pre_vote", [True, False])
+@pytest.mark.parametrize("callers", [(1,), (1, 2, 3), (3,)], ids=["one", "all", "a stale one"])
+def test_a_campaign_at_each_tick_prevents_no_election(callers, pre_vote):
+    """A round trip takes two ticks, and n3 lacks an entry unless all call."""
+    c = Cluster(pre_vote=pre_vote)
+    for n in (1, 2) if len(callers) == 1 else ():
+        c.nodes[n], c.storages[n] = node_with_log([1], n, pre_vote=pre_vote)
+    for _ in range(60):
+        for n in c.ids:
+            c[n].tick()
+            if n in callers and c[n].leader is None:
+                c[n].campaign()
+        c.hop()
+    assert {c[n].leader for n in c.ids} in ({1}, {2}, {3})
+    assert c[1].current_term <= 5
+
+
+def test_a_repeated_campaign_asks_again_and_keeps_the_pre_votes():
+    c = Cluster(5)
+    for voter in (2, 3):
+        c.network.clear()
+        c[1].campaign()
+        c.work(1)
+        c.deliver(lambda m, voter=voter: m.receiver == voter)
+        c.work(voter)
+        c.deliver(lambda m: m.receiver == 1)
+    assert c[1].role is Role.CANDIDATE
+
+
+def test_a_voter_may_campaign_again_once_it_has_known_a_leader():
+    c = Cluster(pre_vote=False, check_quorum=False)
+    c.isolate(3)
+    c[1].campaign()
+    c.settle()
+    c[2].campaign()
+    c.settle()
+    assert (c[2].role, c[2].current_term) == (Role.LEADER, 2)
+
+
+def test_a_repeated_change_does_not_keep_a_new_voter_from_catching_up():
+    c = with_commands(b"a", dynamic_members=True)
+    c[1].change_members([1, 2])
+    c.settle()
+    c.isolate(3)
+    index = c[1].change_members([1, 2, 3])
+    c.settle()
+    with pytest.raises(ChangeInProgress) as refusal:
+        c[1].change_members([3, 2, 1])
+    assert refusal.value.index == c[1].status().last_index == index
+    assert c[1].change_members([1, 3]) == index + 1
 
 
 def test_a_tracer_sees_the_end_of_a_campaign():

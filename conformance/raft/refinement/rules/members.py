@@ -12,7 +12,7 @@ from ionian.conformance.oracles.checks import (
 from ionian.conformance.oracles.describe import describe_members
 from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.mapping import View, members_of
-from ionian.impl.host import RaftHost
+from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import Entries, Members, members_in
 from ionian.impl.raft.messages import ReadReply
 
@@ -135,3 +135,11 @@ class Changes:
 def _mismatch(claim: str, found: Members, right: Members, rule: str) -> WrongEvent:
     wrong = f"{claim} {describe_members(found)}, but its log has {describe_members(right)}"
     return WrongEvent(wrong, rule, variable="members" if rule in (_LATEST, _JOINT) else "")
+
+
+def repeats(request: events.Event, members: Members) -> bool:
+    """Whether a request is for the change whose new voters are catching up."""
+    if type(request) is not events.ChangeMembers:
+        return False
+    has_same_voters = {*request.voters} == {*members.next_voters}
+    return has_same_voters and {*request.learners} == {*members.learners}

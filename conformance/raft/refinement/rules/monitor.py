@@ -161,7 +161,7 @@ class NodeMonitor:
         if type(refusal.request) is events.Campaign:
             self.timer.refuses_campaign()
         if self._queries is not None:
-            self._queries.refuses(refusal.error, after, self._change)
+            self._queries.refuses(refusal, after, self._change)
         if isinstance(refusal.error, LeadershipMoves) and after.role is Role.LEADER:
             self._transfers.refuses(refusal.error.target)
 

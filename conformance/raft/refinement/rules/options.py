@@ -12,6 +12,7 @@ from ionian.conformance.oracles.checks import (
 from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.auxiliary_events import Refusal
 from ionian.conformance.raft.refinement.mapping import View, entries_of
+from ionian.conformance.raft.refinement.rules.members import repeats
 from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import Entries, Members, NotLeader, Overloaded, Raft, Ready
 from ionian.impl.raft.messages import Proposal, RequestVote
@@ -38,6 +39,7 @@ ONLY_LEADERS = promise(
     "only-leaders-accept",
     "Only a leader transfers leadership, to another voter, or changes the members.",
 )
+_RETRIES = promise("catch-up", "A repeated request does not restart a membership change.")
 NO_EFFECT = safety("refusal-has-no-effect", "A refused call has no effect.")
 
 _UNREACHED = 1 << 24
@@ -79,6 +81,8 @@ class Options:
                 self._promises.fail(
                     f"{self._name} is not the leader, but accepts a change", ONLY_LEADERS
                 )
+            if repeats(request, members):
+                self._promises.fail(f"{self._name} begins its unfinished change again", _RETRIES)
         elif type(request) is events.Transfer:
             target = request.target
             if not leads or target == request.host or target not in members.voters:

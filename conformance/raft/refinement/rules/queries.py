@@ -11,8 +11,9 @@ from ionian.conformance.oracles.checks import promise, safety
 from ionian.conformance.oracles.describe import describe_members
 from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.oracles.queries import RETURNED_INDEX, Queries
+from ionian.conformance.raft.refinement.auxiliary_events import Refusal
 from ionian.conformance.raft.refinement.mapping import View
-from ionian.conformance.raft.refinement.rules.members import Change, Changes
+from ionian.conformance.raft.refinement.rules.members import Change, Changes, repeats
 from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_ANSWER
 from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import ChangeInProgress, Raft, Ready, Role, SoftState, messages
@@ -89,10 +90,11 @@ class RaftQueries(Queries):
                 lists += [entries.terms, entries.commands]
         self._watch(lists)
 
-    def refuses(self, error: Exception, view: View, change: Change) -> None:
+    def refuses(self, refusal: Refusal, view: View, change: Change) -> None:
         """Check the reason for which the node has refused a call."""
         is_blocked = change.members.old_voters or view.commit_index < change.index
-        if isinstance(error, ChangeInProgress) and not is_blocked:
+        may_refuse = is_blocked or repeats(refusal.request, change.members)
+        if isinstance(refusal.error, ChangeInProgress) and not may_refuse:
             wrong = f"{self._name} refuses a change, although it has committed the last one"
             self._promises.fail(wrong, _NEXT_CHANGE)
 

@@ -57,7 +57,9 @@ NEEDED = promise(
     LATE_ELECTION,
     "A node that is not a voter, but whose vote may be needed, starts elections in time.",
 )
-CAMPAIGN = promise("campaign", "`campaign` starts an election at once, but not at a leader.")
+CAMPAIGN = promise(
+    "campaign", "`campaign` starts an election at once, unless the node leads or awaits a leader."
+)
 REMOVED = promise(
     "removed-leader", "A leader steps down once its removal is committed (Raft, section 6)."
 )
@@ -84,6 +86,10 @@ class ElectionTimer(TimerBounds):
         """When the node first heard its leader since its last Ready."""
         self._told_removal = (0, 0)
         """The term and the index of the latest entry at which a peer has reported its removal."""
+        self._has_voted = False
+        """Whether the node has cast a vote since it last knew a leader."""
+        self._may_have_voted = False
+        """The same, but a repeated request for its vote counts too."""
         self.use(change)
 
     def use(self, change: Change) -> None:
@@ -106,12 +112,14 @@ class ElectionTimer(TimerBounds):
         election_state = node.role, node.current_term, node.voted_for
         if type(event) is events.Campaign:
             self._check_campaign(event)
-            self._election_state = election_state
+            self._note_state(election_state)
         elif election_state != self._election_state:
             self._change(event)
-            self._election_state = election_state
+            self._note_state(election_state)
         elif node.role is Role.PRE_CANDIDATE and type(event) is events.Tick and self._may_end():
             self._allowed = self._now  # it may have asked for pre-votes again
+        if node.leader is not None:
+            self._has_voted = self._may_have_voted = False
         if node.role is Role.LEADER:
             if type(event) is events.Tick:
                 self._check_leader()
@@ -121,6 +129,11 @@ class ElectionTimer(TimerBounds):
             self._check()
         else:
             self._allowed = self._now
+
+    def _note_state(self, election_state: tuple[Role, int, int | None]) -> None:
+        if election_state[1:] != self._election_state[1:] and self._node.voted_for is not None:
+            self._has_voted = True
+        self._election_state = election_state
 
     def refuses_campaign(self) -> None:
         """The node has refused its caller an election."""
@@ -135,6 +148,12 @@ class ElectionTimer(TimerBounds):
             if (node.role, node.current_term) != (role, term):
                 self._promises.fail(f"{self._name} leads, but campaigns", CAMPAIGN)
             return
+        is_unchanged = (node.role, node.current_term) == (role, term)
+        if is_unchanged and (self._has_voted or self._may_have_voted or role is Role.PRE_CANDIDATE):
+            return  # its timer must keep running, because that repeats a failed election
+        if self._has_voted:
+            wrong = f"{self._name} has voted, but ends that election to campaign"
+            self._promises.fail(wrong, CAMPAIGN)
         has_begun = node.role is Role.PRE_CANDIDATE or node.current_term > term
         if has_begun:
             self._check_election(event, role, term)
@@ -180,6 +199,7 @@ class ElectionTimer(TimerBounds):
             type(m) is messages.RequestVote and not m.pre_vote and self._node.voted_for == m.sender
         ):
             self._allowed = self._now
+            self._may_have_voted = True
 
     def _change(self, event: events.Event) -> None:
         """The node's role, term or vote has changed."""
