@@ -42,6 +42,12 @@ def limits_of(package: str) -> list[str]:
     return [number.name for number in numbers_of_limits(package)]
 
 
+def equal_limits(package: str, name: str) -> list[str]:
+    """The names of all constants that become small together with a limit, including its own."""
+    equal = [number.constants for number in _numbers(package) if name in number.constants]
+    return [*dict.fromkeys(equal[0])] if equal else [name]
+
+
 def prepare_limits(package: str) -> None:
     """Read the source of a package ahead of its first run."""
     _numbers(package)

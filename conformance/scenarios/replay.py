@@ -10,7 +10,7 @@ from ionian.conformance.oracles.describe import comment_on_event, describe_event
 from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.oracles.promises import time_bounds_of
-from ionian.conformance.scenarios.limits import limits_restored
+from ionian.conformance.scenarios.limits import equal_limits, limits_restored
 from ionian.impl.host import events
 from ionian.model_check.shared.running.trace import Trace
 
@@ -50,6 +50,13 @@ class Play:
     def ids(self) -> tuple[int, ...]:
         """The ids of the nodes."""
         return tuple(self.settings.get("ids", range(1, self.nodes + 1)))
+
+    @property
+    def limits(self) -> list[tuple[str, int]]:
+        """The constants that the run makes small, with their values. Equal ones share an item."""
+        lowered = [move[1:] for move in self.moves if move[0] == "limit"]
+        package = self.make.package()
+        return [("=".join(equal_limits(package, name)), value) for name, value in lowered]
 
     def cluster(self) -> ScriptedCluster:
         """A new cluster, before the first call."""

@@ -288,8 +288,7 @@ def _print_code(out: Console, failure: Failure) -> None:
 def _unusual_settings(play: Play) -> list[str]:
     usual = (*play.make.brisk, *play.make.needed)
     settings = [item for item in play.settings.items() if item[0] not in usual]
-    limits = [move[1:] for move in play.moves if move[0] == "limit"]
-    return [describe_setting(name, value) for name, value in (*settings, *limits)]
+    return [describe_setting(name, value) for name, value in (*settings, *play.limits)]
 
 
 def describe_setting(name: str, value: object) -> str:

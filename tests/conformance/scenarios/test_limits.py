@@ -9,6 +9,7 @@ import pytest
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.limits import fixed_numbers, limits_of, limits_restored, set_limit
+from ionian.conformance.scenarios.replay import Play
 from ionian.impl.raft import log
 
 pytestmark = pytest.mark.inside
@@ -173,3 +174,14 @@ def test_another_number_keeps_its_value_and_is_listed(package, kind):
     name = package(source, "N = 255").__name__
     assert limits_of(name) == []
     assert fixed_numbers(name) == [number.format(name) for number in listed]
+
+
+def test_a_report_names_all_constants_that_a_run_makes_small(package, monkeypatch):
+    module = package("""
+        PAGE = 500
+        BATCH = 500
+        def take(items): return items[:PAGE], items[:BATCH], items[:700]
+    """)
+    play = Play(RaftCluster, 1, 0, {}, [("limit", "PAGE", 2), ("tick", 1), ("limit", "700", 3)])
+    monkeypatch.setattr(RaftCluster, "package", lambda: module.__name__)
+    assert play.limits == [("PAGE=BATCH", 2), ("700", 3)]
