@@ -28,6 +28,7 @@ from ionian.model_check.prove_code.values.signals import Undecided
 
 SECTION = '"Rename or restructure a field" in proofs/code/README.md'
 EXAMPLES = "the examples in proofs/code/new-fields.md"
+FORGOTTEN_DATA = '"If a refactor forgets data" in proofs/code/README.md'
 EDIT_THE_VIEW = f"edit the view; see {SECTION}"
 MARKS = "ionian.proofs.code.marks"
 _FOR_LINTERS = ("__future__", "typing", MARKS)

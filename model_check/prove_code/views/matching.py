@@ -39,6 +39,7 @@ from ionian.model_check.prove_code.views.drafts import Drafter, as_python
 from ionian.model_check.prove_code.views.file import (
     EDIT_THE_VIEW,
     EXAMPLES,
+    FORGOTTEN_DATA,
     SECTION,
     Function,
     Line,
@@ -421,5 +422,9 @@ def _lines_to_write(matches: list[_Match], file: str, view: str) -> Undecided:
         return Undecided(reason, "; ".join(steps) or EDIT_THE_VIEW, file)
     is_complete = all(each.is_complete for each in drafts)
     verb = "append these lines to" if is_complete else "complete these lines in"
-    steps.append(f"{verb} the view; see {EXAMPLES}")
+    # If no field holds what a reader must return, the reader has to remember it.
+    readers = [each for each in drafts if each.decorator.startswith(f"@{Mark.READS.value}")]
+    may_be_forgotten = not all(each.is_complete for each in readers)
+    pages = f"{FORGOTTEN_DATA}, and {EXAMPLES}" if may_be_forgotten else EXAMPLES
+    steps.append(f"{verb} the view; see {pages}")
     return Undecided(reason, "; ".join(steps), file, as_python(drafts, view))

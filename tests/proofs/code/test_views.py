@@ -318,6 +318,12 @@ def test_the_printed_lines_are_complete_if_fields_become_a_record(tmp_path):
     assert "return (proposer._value, proposer.both_1, proposer._proposed)" in problem.to_write
 
 
+def test_a_reader_that_cannot_be_drafted_points_to_the_section_on_forgotten_data():
+    with edited(in_the_proposer(*_SPLIT)):
+        advice = of_paxos.paxos_view().problem.advice
+    assert 'see "If a refactor forgets data" in proofs/code/README.md' in advice
+
+
 def test_a_new_record_is_not_taken_for_a_field_of_another_class():
     edit = in_the_proposer(
         ("self.ballot: Ballot | None = None", "self._offer: Proposal | None = None"),
