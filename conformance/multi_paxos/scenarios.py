@@ -439,5 +439,6 @@ RUNS = Runs(
     log_driver=MultiPaxosLogDriver,
     varies_data=True,
     quick_runs=quick_runs.MULTI_PAXOS,
+    quick_extras=quick_runs.MULTI_PAXOS_WITH_EXTRAS,
 )
 """How `impl/multi_paxos` is run."""

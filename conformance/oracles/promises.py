@@ -9,7 +9,8 @@ The promises, by what they cover:
 - when a node starts an election: `no-early-election`, `no-late-election`, `random-timeouts`,
   `election-causes`, `only-voters-campaign`, `campaign`
 - how long a refused proposer waits: `backoff-doubles`
-- which candidates a node supports: `ignore-candidates`, `ignore-non-members`, `pre-vote`
+- which candidates a node supports: `ignore-candidates`, `ignore-non-members`, `pre-vote`,
+  `grant-votes`
 - when a leader steps down: `stable-leader`, `check-quorum`, `removed-leader`
 - the steps of a transfer or a membership change: `transfer-target`, `transfer-ends`, `catch-up`,
   `removal-time`, `only-leaders-accept`

@@ -1,10 +1,12 @@
 """A Raft cluster in which every event is a method call."""
 
 from collections.abc import Callable, Hashable, Mapping
+from copy import copy
 from functools import partial
 from random import Random
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 
+from ionian.conformance.oracles.checks import safety
 from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness_adapter import RunAdapter
 from ionian.conformance.raft.clocks import Clocks
@@ -37,6 +39,20 @@ _LATE = 10
 """Scripts wait for a timer that is this many times as slow as promised."""
 _SHOW_TIMEOUTS = ("follower", "candidate")
 """The timeout of a node in such a role changes its role or its term."""
+_LIKE_THE_DISK = safety("log-reads", "`entries` returns the entries that the node has written.")
+
+
+class _SavedState(NamedTuple):
+    """A state machine on a disk."""
+
+    applied_index: int
+    data: bytes
+
+    def load_into(self, host: RaftHost) -> None:
+        """A host that is down loses what it has applied since."""
+        host.machine.restore(self.data)
+        host.applied_index = self.applied_index
+        host.completed.clear()
 
 
 @exclusive_methods
@@ -77,10 +93,17 @@ class RaftCluster(LogCluster):
         "ask_in_vain": 0.5,
         "report_late": 0.5,
     }
+    extra_weights: ClassVar[Mapping[str, float]] = {
+        "campaign_now": 4,
+        "save_state": 5,
+        "keep_state": 0.5,
+        "compact": 6,
+        "read_log": 2,
+    }
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         super().__init__(nodes, seed, **settings)
-        if self._is_lax and not self.hurried:
+        if (self._is_lax or self.short_reads) and not self.hurried:
             self.checker.sampler.moments = ()  # the invariant reads the fields of a plain storage
         self._unreported: set[tuple[int, int]] = set()
         """The links on which a snapshot was sent since the last report."""
@@ -91,6 +114,7 @@ class RaftCluster(LogCluster):
         self._early_batches: dict[int, EarlyBatches] | None = None
         """For each running node, from `hold_early_batches` on."""
         self._states_on_disk: set[int] = set()
+        self._saved_states: dict[int, _SavedState] = {}
         self.start_index: int = settings.get("start_index", 0)
         """All nodes begin with a snapshot up to this index."""
 
@@ -187,13 +211,47 @@ class RaftCluster(LogCluster):
             self._states_on_disk.add(n)
             self._observe(auxiliary_events.StateOnDisk(n))
 
+    def save_state(self, n: int) -> None:
+        """The host saves its state machine. After a crash, that may be behind the snapshot."""
+        host = self.hosts[n]
+        if host.node is not None and n not in self._states_on_disk:
+            self._note("save_state", n)
+            self._saved_states[n] = _SavedState(host.applied_index, host.machine.snapshot())
+            self._observe(auxiliary_events.StateSaved(n))
+
     def restart(self, n: int) -> None:
-        """The node restarts from its disk. After `keep_state`, its state machine has survived."""
-        if n not in self._states_on_disk:
+        """The node restarts from its disk, with the state machine that it has kept or saved."""
+        if n not in self._states_on_disk and n not in self._saved_states:
             super().restart(n)
         elif self.hosts[n].node is None:
             self._note("restart", n)
+            if n not in self._states_on_disk:
+                self._load_state(n)
             self._handle(events.Resume(n))
+
+    def _load_state(self, n: int) -> None:
+        self._saved_states[n].load_into(self.hosts[n])
+
+    def read_log(self, n: int) -> None:
+        """The host reads a random part of its node's log. What is written must be on its disk."""
+        host = self.hosts[n]
+        if host.node is None:
+            return
+        node = copy(host.node)
+        node.log = copy(node.log)  # a log notes what it has handed out, and this is no event
+        status = node.status()
+        if status.last_index < status.first_index:
+            return
+        self._note("read_log", n)
+        first = self._chance().randint(status.first_index, status.last_index)
+        self.description = f"the caller of n{n} reads its log from entry {first} on"
+        found = node.entries(first, status.last_index)
+        is_right = found.first_index == first <= found.last_index
+        if is_right and first <= status.stable_index:
+            stored = host.disk.storage.entries(first, min(found.last_index, status.stable_index))
+            is_right = [*found][: len(stored)] == [*stored]
+        wrong = f"n{n}'s entries({first}, {status.last_index}) are not those on its disk"
+        self.demand(is_right, wrong, _LIKE_THE_DISK)
 
     def compact_late(self, n: int) -> None:
         """The host compacts with a snapshot that it took some entries ago."""
@@ -431,7 +489,8 @@ class RaftAdapter(RunAdapter):
         config = self.config
         least_bytes = min(config.max_batch_bytes, config.max_uncommitted_bytes)
         least_bytes = min(least_bytes, config.max_inflight_bytes or least_bytes)
-        return config.max_inflight >= _ROOM and least_bytes >= _ROOM * _COMMAND_BYTES
+        least_entries = min(config.max_inflight, self.cluster.short_reads or _ROOM)
+        return least_entries >= _ROOM and least_bytes >= _ROOM * _COMMAND_BYTES
 
     def may_overload(self) -> bool:
         """Whether steady writes can reach `max_uncommitted_bytes`."""

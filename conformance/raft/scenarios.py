@@ -329,5 +329,6 @@ RUNS = Runs(
     log_driver=RaftLogDriver,
     varies_data=True,
     quick_runs=quick_runs.RAFT,
+    quick_extras=quick_runs.RAFT_WITH_EXTRAS,
 )
 """How `impl/raft` is run."""

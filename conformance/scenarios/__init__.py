@@ -9,6 +9,7 @@
 - `log_cluster.py` adds an event for Raft and Multi-Paxos.
 - `log_driver.py` tests their logs without a cluster.
 - `random_runs/` is the generator of random runs, and `run_data/` draws their commands and numbers.
+- `extras/` adds all other options and calls to a share of each family of runs.
 - `contract.py`, `first_attempt.py` and `resource_use.py` are scripted runs, which only seeds 0 and
   1 have. They check what the spec does not: the limits of the Config, a quick recovery from one
   fault, and traffic and memory.

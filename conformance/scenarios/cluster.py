@@ -34,10 +34,11 @@ from ionian.conformance.oracles.promises import waivers
 from ionian.conformance.oracles.search import is_brief
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.enabled_logging import all_logging, logging_names
+from ionian.conformance.scenarios.extras.short_reads import shorten_reads
 from ionian.conformance.scenarios.limits import set_limit
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.run_data.commands import PLAIN, command_from
-from ionian.conformance.scenarios.run_data.encoding import decode_at
+from ionian.conformance.scenarios.run_data.encoding import decode_at, with_copied_ids
 from ionian.conformance.scenarios.run_data.first_state import STARTS, starting_at
 from ionian.conformance.scenarios.worst_case_caller import Advance, LaxCaller, relaxed
 from ionian.errors import IonianError
@@ -66,7 +67,8 @@ class ScriptedCluster(AdaptableCluster):
         variant: a file with a variant of the spec, and with its mapping.
         settings: options of the implementation's Config. `lax` selects the callers of
             `worst_case_caller.py`, and `ids` gives the nodes other ids than 1..nodes.
-            `logged` enables all logging. `run_data/` explains the settings for a run's data.
+            `logged` enables all logging. `run_data/` explains the settings for a run's data,
+            and `extras/` has `short_reads` and `extra_calls`.
     """
 
     protocol: ClassVar[str]
@@ -90,6 +92,8 @@ class ScriptedCluster(AdaptableCluster):
         "partition": 0.7,
     }
     """The frequency of each event: a method of RandomEvents, or one of this class for a node."""
+    extra_weights: ClassVar[Mapping[str, float]] = {}
+    """The same for the methods that only `extras/calls.py` draws."""
     simulated: ClassVar[type[SimulatedCluster]] = SimulatedCluster
     """Creates the hosts, and gives them their ids."""
     hurried: bool = False
@@ -117,11 +121,15 @@ class ScriptedCluster(AdaptableCluster):
         self._patterns: Sequence[bytes] = config.pop("commands", (PLAIN,))
         self._tries_reserved: bool = config.pop("reserved", False)
         is_encoded = config.pop("encoded", False)
+        self.short_reads: int = config.pop("short_reads", 0)
+        config.pop("extra_calls", None)  # the calls are moves, so a replay must not add them again
         # A node may ask for the log level only once, when it starts.
         with self._enable_logging() if config.pop("logged", False) else nullcontext():
             hosts = self._make_hosts(nodes, seed, config)
             if self._is_lax:
                 hosts = relaxed(hosts, seed)
+            for host in hosts.values() if self.short_reads else ():
+                shorten_reads(host, self.short_reads)
         for host in hosts.values() if is_encoded else ():
             decode_at(host, self.protocol)
         if self.hurried:
@@ -492,7 +500,7 @@ def create_hosts(
     if "ids" in given:
         if len(ids) != nodes or len(set(ids)) != nodes:
             raise IonianError(f"ids: give {nodes} distinct ids, one for each node; got {ids}")
-        simulated = type("WithIds", (simulated,), {"ids": ids})
+        simulated = with_copied_ids(simulated, ids)
     if start := {name: config.pop(name) for name in STARTS[protocol] if name in config}:
         simulated = starting_at(simulated, core, start)
     if protocol == "paxos" and config.keys() & ROLES:

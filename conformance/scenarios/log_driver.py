@@ -39,6 +39,8 @@ _SEEDS_IN_A_RUN = 10
 """Each seed of the test runs this many seeds of the driver. To find more bugs, add seeds."""
 _SEQUENCES = 25
 """Of one seed of the driver."""
+_WITH_EXTRAS = 20
+"""A run ends with this many more sequences, which have the settings of `extras/`."""
 _OPERATIONS = 80
 """The length of a sequence. Each starts from a new log, so a failing one is short."""
 _WITH_SMALL_LIMITS = 6
@@ -126,6 +128,7 @@ def drive_log(
     seed: int,
     draw_settings: Callable[[Random], dict[str, Any]],
     waived: Collection[str] = (),
+    draw_extras: Callable[[Random], dict[str, Any]] | None = None,
 ) -> Outcome:
     """One run: the sequences of a seed of the test, up to the first that fails."""
     covered = {LOG_RUNS}
@@ -134,8 +137,12 @@ def drive_log(
     calls = 0
     broken: dict[str, BrokenPromise] = {}
     data_random = Random(f"data of the logs of {seed}")
-    for number, random in _sequences_of(seed):
-        settings = draw_settings(random) | draw_data(data_random, driver.protocol)
+    sequences = [(number, random, draw_settings) for number, random in _sequences_of(seed)]
+    if draw_extras is not None:
+        own_random = Random(f"extras of the logs of {seed}")
+        sequences += [(number, own_random, draw_extras) for number in range(_WITH_EXTRAS)]
+    for number, random, draw in sequences:
+        settings = draw(random) | draw_data(data_random, driver.protocol)
         start = Play(driver, driver.size, number, settings, waived=tuple(waived))
         with limits_restored(), hurried():
             outcome = _sequence(start, random, has_small_limits=number % _WITH_SMALL_LIMITS == 1)

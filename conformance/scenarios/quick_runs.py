@@ -5,6 +5,9 @@ their positions among its unscripted runs. For Raft and Multi-Paxos, each has fo
 recorded in `benchmarks/mutation/finders.json`, and a test checks that none is missing. Runs of
 Paxos are so short that it takes whole seeds: one for each cluster size of the full test.
 
+None of these runs gets extras, which would change its course. So a second table for each core lists
+the runs that the short test makes with extras.
+
 If the log's code is not the shipped one, the short test has every seed's test of the log alone.
 """
 
@@ -68,3 +71,7 @@ MULTI_PAXOS = {
     24: (15,),
 }
 PAXOS = dict.fromkeys((0, 1, 6, 9, 13, 14), range(100))
+
+RAFT_WITH_EXTRAS = {0: (52, 68, 111), 4: (80,), 5: (19, 44, 63), 12: (31, 72)}
+MULTI_PAXOS_WITH_EXTRAS = {2: (5, 10, 15, 20, 25)}
+PAXOS_WITH_EXTRAS = {2: (0, 4, 8, 12, 16, 20)}

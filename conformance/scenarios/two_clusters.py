@@ -12,6 +12,7 @@ from ionian.conformance.oracles.checks import (
 from ionian.conformance.oracles.liveness import leader_of
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
+from ionian.conformance.scenarios.extras.calls import extra_calls
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
 from ionian.impl.options import options_of
 from ionian.impl.simulation.cluster import CONFIGS
@@ -38,9 +39,10 @@ def two_clusters(c: ScriptedCluster) -> None:
         # The other cluster has no checker, so an error in it could not be explained.
         with suppress(Exception):
             _elect(other)
-            other.propose(1)
+            other.propose(other.ids[0])
             other.calm(3)
-        step(c)
+        with extra_calls(c):
+            step(c)
     alone = _sent_alone(c)
     # Code with a random generator of its own differs from itself, too.
     if alone != repr(c.sent) and all(_sent_alone(c) == alone for _ in range(3)):
@@ -61,7 +63,7 @@ def _fail_over(c: ScriptedCluster) -> None:
     if leader := leader_of(c):
         c.pass_time([leader], 2 * c.hosts[leader].config.election_ticks + 1)
         c.submit(leader)
-        c.deliver_all(leader, 1 + leader % len(c.hosts))
+        c.deliver_all(leader, c.ids[(c.ids.index(leader) + 1) % len(c.ids)])
         c.isolate(leader)
         others = c.others(leader) or [leader]
         c.propose(c.elect_among(others))
@@ -71,7 +73,7 @@ def _fail_over(c: ScriptedCluster) -> None:
 
 def _elect(c: ScriptedCluster) -> None:
     if c.has_roles:
-        c.elect_among(c.ids, 1)
+        c.elect_among(c.ids, c.ids[0])
 
 
 def _serve(c: ScriptedCluster) -> None:
@@ -98,6 +100,8 @@ def _other_settings(c: ScriptedCluster, nodes: int) -> dict[str, Any]:
     for name, option in options_of(CONFIGS[c.protocol]).items():
         if option.feature == "members":  # Config may refuse it if the members are fixed
             settings.pop(name, None)
-    if hasattr(c.hosts[1].config, "quorums"):
+    for name in ("phase_1_quorum", "phase_2_quorum", *(["ids"] if nodes != len(c.ids) else [])):
+        settings.pop(name, None)
+    if hasattr(c.hosts[c.ids[0]].config, "quorums") and "ids" not in settings:
         settings["quorums"] = Weighted((nodes, *[1] * (nodes - 1)))  # n1 alone is a quorum
     return settings

@@ -154,7 +154,7 @@ class LaxPaxosCaller(LaxCaller, PaxosHost):
         """A role that has stored nothing starts without a state."""
         states = {role: getattr(self.disk.storage, role) for role in ("acceptor", "proposer")}
         given = {role: None if state == type(state)() else state for role, state in states.items()}
-        with _showing(self.disk, SimpleNamespace(**given)):
+        with showing(self.disk, SimpleNamespace(**given)):
             super().restart()
 
     def finish_write(self) -> list[Message]:
@@ -231,7 +231,7 @@ class LaxMultiPaxosCaller(LaxLogCaller, MultiPaxosHost):
         if true.log.commit_index > self._synced and self.chance.random() < 0.5:
             true.log.commit_index = self.chance.randrange(self._synced, true.log.commit_index)
         is_empty = true.max_bal is None and not true.log.votes_from(1)
-        with _showing(self.disk, None if is_empty else _SizedStorage(true)):
+        with showing(self.disk, None if is_empty else _SizedStorage(true)):
             if self.applied_index > self._synced and self.chance.random() < 0.5:
                 self.resume()
             else:
@@ -256,7 +256,7 @@ class LaxRaftCaller(LaxLogCaller, RaftHost):
             self.shown = LaxStorage(self.disk.storage)
             self.shown.calls_until_lack = calls_until_lack
             try:
-                with _showing(self.disk, self.shown):
+                with showing(self.disk, self.shown):
                     return start()
             except Exception as error:
                 # The class may be that of another revision.
@@ -289,7 +289,7 @@ class LaxRaftCaller(LaxLogCaller, RaftHost):
 
 
 @contextmanager
-def _showing(disk: Any, storage: object) -> Iterator[None]:
+def showing(disk: Any, storage: object) -> Iterator[None]:
     """A node that starts meanwhile gets this storage. The checker keeps reading the true one."""
     true, disk.storage = disk.storage, storage
     try:

@@ -84,10 +84,11 @@ class DivergingLogs:
 
     def _campaign(self, candidate: int, elections: int) -> bool:
         """Only votes travel. Returns whether the candidate leads."""
-        c = self._cluster
+        c, rivals = self._cluster, self._rivals
+        positions = {n: position for position, n in enumerate(c.ids, 1)}
         for _ in range(elections):
-            voters = tuple(self._random.sample(self._rivals, len(self._rivals)))
-            self._player.play(Action("elect", candidate, voters, len(voters), hops=0))
+            voters = tuple(map(positions.__getitem__, self._random.sample(rivals, len(rivals))))
+            self._player.play(Action("elect", positions[candidate], voters, len(voters), hops=0))
             if c.role(candidate) == "leader":
                 return True
             if not self._config.pre_vote and not self._config.check_quorum:

@@ -96,7 +96,8 @@ class Reads(FollowedNode):
         # A larger read need only have a whole batch. A conflict also ends the batches before it.
         whole = min(max_bytes, self._config.max_batch_bytes)
         least = min(self._plain().batch_length(first, last, whole), fitting)
-        may_be_short = self._has_small_limits or found.last_index + 1 in self._cuts
+        is_limited = self._has_small_limits or count == self.short_reads
+        may_be_short = is_limited or found.last_index + 1 in self._cuts
         if count > fitting or (count < least and not may_be_short):
             wrong = f"{call} {entries_text(first, found.last_index)}"
             wrong += f", but the batch has {entries_text(first, first + fitting - 1)}"

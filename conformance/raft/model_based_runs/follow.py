@@ -61,9 +61,23 @@ class Route(NamedTuple):
     def follow(self, cluster: RaftCluster, random: Random) -> None:
         """Cause the events that the steps represent, as far as the nodes allow."""
         driver = _Driver(cluster, self.nodes, random)
-        driver.slow_disks = {step.node for step in self.cues if step.action == "lose_unwritten"}
-        for step in self.cues:
+        steps = [_in_terms_of(cluster, step) for step in self.cues]
+        driver.slow_disks = {step.node for step in steps if step.action == "lose_unwritten"}
+        for step in steps:
             driver.take(step)
+
+
+def _in_terms_of(c: RaftCluster, step: RouteStep) -> RouteStep:
+    """A route counts its nodes from 1 and its terms from 0. A cluster may not."""
+    ids = (0, *c.ids)
+    start: int = c.play().settings.get("start_term", 0)
+    return step._replace(
+        node=ids[step.node],
+        peer=ids[step.peer],
+        term=start + step.term,
+        last_term=step.last_term and start + step.last_term,
+        voters=tuple(ids[voter] for voter in step.voters),
+    )
 
 
 def stored_routes() -> dict[str, Route]:
@@ -82,10 +96,10 @@ class _Driver:
         self._random = random
         self.slow_disks: set[int] = set()
         """The nodes that finish no write while they lead."""
-        self._doubles = {n: [n] for n in range(1, nodes + 1)}
+        self._doubles = {n: [n] for n in cluster.ids[:nodes]}
         self._bystanders: list[int] = []
         for n in [*cluster.hosts][nodes:]:
-            doubled = self._doubles[random.randint(1, nodes)]
+            doubled = self._doubles[cluster.ids[random.randint(1, nodes) - 1]]
             random.choice([doubled, self._bystanders, self._bystanders]).append(n)
 
     def take(self, step: RouteStep) -> None:
@@ -136,12 +150,14 @@ class _Driver:
             self._carry(AppendEntries, step.peer, follower, step.term)
             return
         leader = self.c.hosts[step.peer].disk.storage
-        indices = range(1, leader.last_index() + 1)
-        last = sum(leader.term(index) <= step.last_term for index in indices)
+        indices = range(leader.first_index(), leader.last_index() + 1)
+        last = indices.start - 1 + sum(leader.term(index) <= step.last_term for index in indices)
+        term = leader.term(last)
         storage = self.c.hosts[follower].disk.storage
         for _ in range(_PROBES):
             self._carry(AppendEntries, step.peer, follower, step.term)
-            if storage.last_index() >= last and storage.term(last) == leader.term(last):
+            is_compacted = last < storage.first_index()
+            if is_compacted or (storage.last_index() >= last and storage.term(last) == term):
                 return
             self._carry(AppendReply, follower, step.peer, step.term)
 

@@ -36,6 +36,14 @@ class StateOnDisk(events.Event):
 
 
 @dataclass(slots=True)
+class StateSaved(events.Event):
+    """The host has written its state machine to a disk. A crash loses what it applies later."""
+
+    def __str__(self) -> str:
+        return f"n{self.host} saves its state machine"
+
+
+@dataclass(slots=True)
 class Offer(events.Event):
     """The run has sent a message for a leader. Raft allows it, but the code did not choose it."""
 

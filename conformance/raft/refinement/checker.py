@@ -139,6 +139,7 @@ class Checker(RefinementChecker):
             auxiliary_events.NoSnapshot: self._no_snapshot,
             auxiliary_events.Offer: self._offer,
             auxiliary_events.StateOnDisk: self._state_on_disk,
+            auxiliary_events.StateSaved: self._state_saved,
         }
 
     def __call__(self, event: events.Event) -> None:
@@ -248,6 +249,9 @@ class Checker(RefinementChecker):
     def _state_on_disk(self, t: TrackedNode, _: auxiliary_events.StateOnDisk) -> None:
         t.state.keeps_state = True
 
+    def _state_saved(self, t: TrackedNode, _: auxiliary_events.StateSaved) -> None:
+        t.state.saved = t.state.applied
+
     def _offer(self, t: TrackedNode, event: auxiliary_events.Offer) -> None:
         """The spec must allow the message, as if the leader had sent it."""
         if not event.messages:
@@ -338,7 +342,7 @@ class Checker(RefinementChecker):
         batch, t.pending, t.writing, t.handed_out = t.writing, [], [], None
         mark = self._begin()
         s.unwritten = None
-        if s.keeps_state:
+        if s.keeps_state or s.saved:
             self.search.keep_state(s)
         finished = count_finished(self.search, s, batch)
         self._explain(t, batch[:finished])

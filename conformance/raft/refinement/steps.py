@@ -230,7 +230,7 @@ class RaftSearch(StepSearch):
 
     def keep_state(self, s: NodeState) -> None:
         """The state machine survives a crash. To the spec, it is a snapshot."""
-        s.kept = s.applied
+        s.kept = s.applied if s.keeps_state else s.saved
         if (kept := self._position(s.kept)) > self.run.peek("snapshot_index", s.node):
             self.take("compact", s.node, kept)
 

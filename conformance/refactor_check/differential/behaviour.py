@@ -201,6 +201,10 @@ def _paired_raft() -> type[_Paired]:
             with self._pairs.without_snapshot():
                 super().begin_without_snapshot(n)
 
+        def _load_state(self, n: int) -> None:
+            super()._load_state(n)
+            self._pairs.repeat(n, self._saved_states[n].load_into)
+
         def _send_offer(self, message: Message) -> None:
             self._pairs.offer(message)
             super()._send_offer(message)

@@ -5,6 +5,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import product
+from typing import Any
 
 from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.oracles.violation import RefinementViolation
@@ -18,6 +19,7 @@ from ionian.conformance.refactor_check.differential.outputs import (
 )
 from ionian.conformance.refactor_check.source_diff.renames import Renames
 from ionian.conformance.scenarios.cluster import create_hosts
+from ionian.conformance.scenarios.extras.short_reads import shorten_reads
 from ionian.conformance.scenarios.limits import numbers_of_limits, prepare_limits, set_limit
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
 from ionian.conformance.scenarios.replay import Play
@@ -105,13 +107,17 @@ class OldCode:
         if isinstance(quorums := settings.get("quorums"), Weighted):
             settings["quorums"] = quorums.made_by(self._paxos)
         # A tracer, logging and a codec must change no output. The events have the commands.
-        for name in ("traced", "logged", "encoded", "commands", "reserved"):
+        for name in ("traced", "logged", "encoded", "commands", "reserved", "extra_calls"):
             settings.pop(name, None)
         is_lax = settings.pop("lax", False)
+        short_reads = settings.pop("short_reads", 0)
         with_ids = type("WithIds", (self._simulated,), {"ids": ids})
         protocol = play.make.protocol
         found = create_hosts(with_ids, self.package, protocol, len(ids), play.seed, settings)
-        return relaxed(found, play.seed) if is_lax else found
+        hosts = relaxed(found, play.seed) if is_lax else found
+        for host in hosts.values() if short_reads else ():
+            shorten_reads(host, short_reads)
+        return hosts
 
 
 class PairedHosts:
@@ -161,6 +167,11 @@ class PairedHosts:
                 host.config = replace(host.config, **{self._old.old_name(option): value})
             except TypeError:
                 self._end(Obstacle(f"the old code lacks the option {option}"))
+
+    def repeat(self, n: int, change: Callable[[Any], None]) -> None:
+        """Make a change that is no event at an old host, too."""
+        if self._old_hosts:
+            change(self._old_hosts[n])
 
     def without_snapshot(self) -> AbstractContextManager[object]:
         """The old storages cannot provide a snapshot for a while."""

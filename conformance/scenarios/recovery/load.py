@@ -13,6 +13,7 @@ from ionian.conformance.oracles.liveness_adapter import leadership
 from ionian.conformance.oracles.steady_load.requests import Request
 from ionian.conformance.oracles.timed_network import TimedNetwork
 from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.extras.calls import extra_calls
 from ionian.conformance.scenarios.recovery.bounded_calls import ByteBound
 from ionian.conformance.scenarios.recovery.storage_reads import CountingStorage, count_reads
 from ionian.impl.host import LogHost
@@ -59,6 +60,7 @@ class Load:
         self._is_first_seed = play.seed == 0
         random = self.random = Random(f"{disturbance} of {play.seed}")
         settings = {"heartbeat_ticks": self.draw(1, 2)} | play.settings
+        settings.pop("ids", None)
         self.cluster = checked.with_ids(checked.ids, seed=play.seed, **settings)
         self._checked = checked
         self._storages = count_reads(self.cluster)
@@ -79,6 +81,22 @@ class Load:
         self._forgotten: Counter[int] = Counter()
         """The bytes that each node has applied before its restarts."""
         self.run(3)
+        if "extra_calls" in settings:
+            self._take_extra_calls()
+
+    def _take_extra_calls(self) -> None:
+        """They come before the disturbance, and the snapshots that they cause do not count.
+
+        The bounds are for all nodes, so the members stay. The links end only their own writes.
+        """
+        with extra_calls(self.cluster, without=("reconfigure", "begin_idle")):
+            self.run(ELECTION_TICKS)
+        self._restarts.update(move[1] for move in self.cluster.moves if move[0] == "crash")
+        self.run(3 * ELECTION_TICKS)  # a campaign or a transfer ends
+        self.links.snapshots_sent.clear()
+        self.links.snapshots_lost.clear()
+        for storage in self._storages.values():
+            storage.snapshots_read = 0
 
     def restart(self, n: int) -> None:
         """A node starts again from its disk, whether it was up or down."""

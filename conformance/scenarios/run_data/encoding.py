@@ -1,7 +1,8 @@
 """With the setting `encoded`, a node gets each message as a network would deliver it.
 
 Its values then equal those that were sent, but are other objects. The event keeps the message that
-was sent, because the checker finds the sender's state by that object.
+was sent, because the checker finds the sender's state by that object. The ids in a caller's
+arguments are copies too.
 """
 
 import pickle
@@ -11,6 +12,7 @@ from functools import cache
 from typing import Any
 
 from ionian.impl.host.host import Host
+from ionian.impl.simulation.cluster import SimulatedCluster
 
 _LARGEST_SHARED = 256
 """CPython has only one object for each number up to here."""
@@ -49,6 +51,24 @@ def _round_trip(protocol: str) -> Callable[[Any], Any]:
 
 
 def decode_at(host: Host, protocol: str) -> None:
-    """From now on, the host's node gets decoded copies of its messages."""
+    """From now on, the host's node gets decoded copies of its messages, and of ids."""
     receive, round_trip = host.receive, _round_trip(protocol)
     vars(host)["receive"] = lambda message: receive(round_trip(message))
+    call_node = host._call_node
+
+    def with_copies(method: Callable[..., object], *arguments: object) -> object:
+        copies = [_pickled(each) if type(each) in (int, tuple) else each for each in arguments]
+        return call_node(method, *copies)
+
+    vars(host)["_call_node"] = with_copies
+
+
+def with_copied_ids(
+    simulated: type[SimulatedCluster], ids: tuple[int, ...]
+) -> type[SimulatedCluster]:
+    """A subclass with these ids. A node's own id is another object than the one among its peers."""
+
+    def make_host(self: Any, n: int, *others: Any) -> Host:
+        return simulated._host(self, _pickled(n), *others)
+
+    return type("WithIds", (simulated,), {"ids": ids, "_host": make_host})

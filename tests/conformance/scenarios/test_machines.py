@@ -106,10 +106,11 @@ def test_the_table_of_actions_causes_each_event_of_a_cluster(runs):
         cluster = runs.cluster(3)
         runs.pending_work(cluster, Random(0)).play()
         events -= {"begin_idle"} & {move[0] for move in cluster.moves}
-    if runs.operator_calls:  # these calls have random runs of their own
+    for name in runs.cluster.extra_weights:  # `extras/calls.py` draws these
         cluster = runs.cluster(3)
-        runs.operator_calls(cluster, Random(0))
-        events -= {"campaign_now", "keep_state"} & {move[0] for move in cluster.moves}
+        cluster.stabilize()
+        cluster.call([(name, 1)])
+        events -= {name} & {move[0] for move in cluster.moves}
     for scenario in SCRIPTS[runs.name]:
         nodes = next(size for size, listed in runs.scenarios.items() if scenario in listed)
         cluster = runs.cluster_for(scenario, nodes)

@@ -6,6 +6,7 @@
 - `status.py`: so does its `status()`.
 - `timers.py`: when an election timer may and must restart, and when a leader steps down.
 - `candidates.py`: which candidates a node ignores. `transfers.py`: who may be a successor.
+- `votes.py`: when a node may refuse its vote.
 - `leases.py`: when a lease ends, and how long a new leader waits.
 - `reads.py`: the steps of the spec for reads, and the answers that these allow.
 - `options.py`, `flow_control.py`: what the other options of `Config` promise.

@@ -25,6 +25,7 @@ from ionian.conformance.raft.refinement.rules.replies import Replies
 from ionian.conformance.raft.refinement.rules.status import check_status
 from ionian.conformance.raft.refinement.rules.timers import ElectionTimer
 from ionian.conformance.raft.refinement.rules.transfers import Transfers
+from ionian.conformance.raft.refinement.rules.votes import Votes
 from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import Entries, LeadershipMoves, Raft, Ready
 from ionian.impl.raft.messages import (
@@ -33,6 +34,7 @@ from ionian.impl.raft.messages import (
     Proposal,
     ReadReply,
     ReadRequest,
+    RequestVote,
     TimeoutNow,
 )
 from ionian.model_check.shared.given_steps.run import Run
@@ -81,6 +83,7 @@ class NodeMonitor:
         )
         self.options = Options(host, node, rules.promises)
         self._candidates = Candidates(host.config, rules.promises)
+        self._votes = Votes(node, rules.promises)
         self._answers = Replies(host.id, rules.promises)
         self._queries = None
         if not rules.is_variant:
@@ -101,6 +104,8 @@ class NodeMonitor:
             self._follow_options(event, message, before, appended)
             if watches_promises:
                 self._candidates.observe(event, before, view, self._change.members)
+            if type(message) is RequestVote:
+                self._votes.receive(message, view, self._change.members)
         if self._config.dynamic_members:
             self._follow_members(event, before, appended)
         if self._config.lease_ticks and event.now is not None:
@@ -144,6 +149,8 @@ class NodeMonitor:
         if watches_promises:
             self._candidates.hands_out(ready)
             check_sizes(self._config, ready, self._rules.promises)
+            if not self._rules.is_variant:  # it may have another rule for votes
+                self._votes.hands_out(ready)
         if self._config.dynamic_members:
             for m in ready.messages + ready.messages_after_write:
                 if type(m) is ReadReply and m.context == REMOVAL_ANSWER:
