@@ -33,6 +33,8 @@ def count_reads(c: ScriptedCluster) -> dict[int, CountingStorage]:
     storages = {}
     for n, host in c.hosts.items():
         if isinstance(host.disk, MemoryDisk) and isinstance(host.disk.storage, MemoryStorage):
-            host.disk.storage = storages[n] = CountingStorage()
+            storages[n] = CountingStorage()
+            storages[n].set_hard_state(host.disk.storage.hard_state())
+            host.disk.storage = storages[n]
             c.reboot(n)
     return storages

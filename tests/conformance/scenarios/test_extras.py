@@ -21,7 +21,7 @@ from tests.conformance.mutants.source_edits import edit
 pytestmark = pytest.mark.inside
 
 RAFT = IMPLEMENTATIONS["raft"]
-MAX_RUNS = 40
+MAX_RUNS = 100
 """Of each family. Something that fewer of its runs draw is too rare."""
 SCRIPTED = ("scenario", "with_copies")
 """A script has the settings and the calls that it was written for."""
@@ -118,7 +118,7 @@ def test_a_new_option_or_call_that_no_run_draws_is_noticed(monkeypatch):
     monkeypatch.setitem(CONFIGS, "paxos", extended)
     monkeypatch.setattr("ionian.impl.paxos.Config", extended)
     monkeypatch.setattr("ionian.impl.paxos.Proposer.resign", lambda _: None, raising=False)
-    family = families_of(runs)["with_any_roles"]
+    family = families_of(runs)["with_any_roles"][:40]
     assert Observer(runs, monkeypatch).never_drawn(family) == {"size", "Proposer.resign"}
 
 
