@@ -220,6 +220,15 @@ def test_a_surviving_state_machine_is_compared_if_the_old_host_has_one(old_host_
     assert [*behaviour.obstacles] == lacking
 
 
+def test_the_old_code_gets_the_same_saved_state_and_short_reads():
+    behaviour, runs = compared("raft")
+    cluster = elected(runs, short_reads=1, extra_calls=1)
+    cluster.call([("save_state", 2), ("propose_batch", 1), ("calm", 6), ("reboot", 2)])
+    cluster.call([("tick", 1), ("calm", 6)])
+    assert len(cluster.hosts[2].machine.commands) >= 3
+    assert_same(behaviour)
+
+
 @pytest.mark.parametrize("start", [{}, {"start_index": 2**62}])
 def test_the_largest_log_and_lag_are_measured(start):
     behaviour, runs = compared("raft")
