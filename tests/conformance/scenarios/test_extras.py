@@ -105,7 +105,8 @@ def test_each_family_draws_each_option_and_call(core, monkeypatch):
     observer = Observer(runs, monkeypatch)
     missing = {name: observer.never_drawn(family) for name, family in families.items()}
     assert {name: each for name, each in missing.items() if each} == {}, (
-        "give an option its tested values, and a call a method in the cluster's `extra_weights`"
+        "give an option its tested values, a limit a row in `_UNDER_LOAD` (extras/settings.py), "
+        "and a call a method in the cluster's `extra_weights`"
     )
 
 
