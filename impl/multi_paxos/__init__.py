@@ -8,9 +8,9 @@ together. Then a command takes one round trip. Slots do not wait for earlier one
 can carry several. A new leader proposes again what may have been chosen, and no-ops in the gaps. A
 follower that has fallen behind votes for the chosen commands in the ballot of the present leader.
 There is no second way to learn them. A leader that hears no quorum steps down (`contact.py`), and
-acceptors that hear a leader ignore candidates (`timer.py`). `progress.py` says when a leader
-repeats a proposal, `budget.py` how often, `lagging.py` why a node that is far behind rarely leads,
-and `report.py` how it gets its promises.
+acceptors that hear a leader ignore candidates (`timer.py`). `progress.py` says when a proposal
+seems lost, `repair.py` when it is repeated, `lagging.py` why a node that is far behind rarely
+leads, and `report.py` how it gets its promises.
 
 Any node can answer a read, after one round trip to its nearest quorum. The leader is not needed,
 and no slot is used: a quorum of voters has a member in every other quorum. A read waits for the

@@ -59,25 +59,46 @@ def test_votes_on_a_slow_link_end_the_copies_and_an_idle_link_resets_the_timeout
     assert [sent(n), ticked(n)] == [[10], [10]]
 
 
-def test_a_later_vote_repairs_all_losses_at_once_and_only_once():
-    n = with_open_slots(5)
-    assert ticked(n) == [5]
-    vote(n, 5)
-    assert sent(n) == [1, 2, 3, 4]
-    vote(n, 5)
-    assert [sent(n), ticked(n), ticked(n)] == [[], [], [4]]
-    vote(n, 4)
-    assert sent(n) == [1, 2, 3]
+def test_the_oldest_losses_are_repaired_first_and_each_vote_makes_room_for_more():
+    n = with_open_slots(20)
+    assert ticked(n) == [20]
+    rounds = [[20]]
+    while rounds[-1]:
+        for slot in rounds[-1]:
+            vote(n, slot)
+        rounds.append(sent(n))
+    assert rounds[1:] == [[1, 2, 3], [*range(4, 13)], [*range(13, 20)], []]
 
 
-def test_a_copy_is_repeated_only_after_a_vote_for_a_run_that_was_proposed_later():
-    n = with_open_slots(3)
-    vote(n, 2)
-    n.propose(b"x")
-    assert sent(n) == [1, 4]
+def test_a_copy_is_repeated_only_after_a_vote_for_something_that_was_sent_later():
+    n = leader(check_quorum=False)
+    for _ in range(4):
+        n.propose(b"x")
+        done(n)
     vote(n, 3)
-    assert sent(n) == []
+    n.propose(b"x")
+    assert sent(n) == [1, 2, 5]
     vote(n, 4)
+    assert sent(n) == []
+    vote(n, 2)
+    assert sent(n) == [1]
+    n.propose(b"x")
+    vote(n, 5)
+    assert sent(n) == [6]
+    vote(n, 6)
+    assert sent(n) == [1]
+
+
+def test_a_lost_run_is_repeated_although_others_have_chosen_it():
+    n = with_chosen_slots(5)
+    for slot in (1, 2, 4):
+        vote(n, slot)
+    assert sent(n) == [3]
+
+
+def test_an_open_run_is_repeated_although_the_follower_knows_that_it_is_chosen():
+    n = with_open_slots(3)
+    vote(n, 2, commit_index=3)
     assert sent(n) == [1]
 
 
@@ -102,7 +123,7 @@ def test_a_lost_batch_is_repeated_although_the_follower_keeps_voting():
     n.propose(b"x")
     done(n)
     vote(n, 6)
-    assert asked(n) == [1]
+    assert asked(n).count(1) == 1
 
 
 def with_a_large_slot(size):
@@ -124,30 +145,42 @@ def overtaken(n, voters):
     return slots
 
 
-@pytest.mark.parametrize(
-    ("size", "ticks"),
-    [
-        (400_000, [*range(0, 30, 2)]),
-        (1_000_000, [0, 2, 4, 6, 9, 17, 27]),
-        (8_000_000, [0, 9, 19, 29]),
-    ],
-)
-def test_a_large_run_is_repeated_at_each_heartbeat_while_the_budget_lasts(size, ticks):
-    n = with_a_large_slot(size)
-    assert [tick for tick in range(30) for slot in overtaken(n, [3]) if slot == 1] == ticks
+def test_the_copies_of_a_run_that_fills_the_window_have_growing_intervals():
+    n = with_a_large_slot(4_000_000)
+    copies = [tick for tick in range(30) for slot in overtaken(n, [3]) if slot == 1]
+    assert copies == [0, 2, 6, 14, 24]
 
 
-@pytest.mark.parametrize("size", [10_000, 100_000, 250_000])
-def test_the_copies_of_all_runs_together_keep_to_the_budget(size):
-    n, copies, ticks = leader(check_quorum=False), 0, 40
-    large = set()
-    for _ in range(ticks):
-        for _ in range(10):
-            large.add(n.propose(bytes(size)))
-            done(n)
-        copies += sum(slot in large for slot in overtaken(n, [3]))
-    budget = len(large) * size / 4 + (3 + ticks / n.config.election_ticks) * 2**20
-    assert 0.8 * budget < copies * size <= budget + size
+@pytest.mark.parametrize("size", [10_000, 250_000])
+def test_the_unanswered_copies_of_all_runs_together_keep_to_the_window(size):
+    n, large = leader(check_quorum=False), set()
+    for _ in range(200):
+        large.add(n.propose(bytes(size)))
+        done(n)
+    copies = sum(slot in large for slot in overtaken(n, [3]))
+    assert 2**20 <= copies * size < 2**20 + size
+
+
+def wait_for_a_copy(n, size):
+    """The ticks until a run is repeated that the next one has overtaken. The copy gets a vote."""
+    n.tick()
+    slot = n.propose(bytes(size))
+    done(n)
+    later = n.propose(b"x")
+    done(n)
+    vote(n, later)
+    ticks = 0 if slot in sent(n) else next(t for t in range(1, 20) if slot in ticked(n))
+    vote(n, slot)
+    return ticks, slot
+
+
+def test_a_needless_copy_delays_the_next_ones_of_its_size_until_they_are_needed_again():
+    n = leader(check_quorum=False)
+    ticks, slot = wait_for_a_copy(n, 100_000)
+    assert ticks == 0
+    vote(n, slot)
+    assert wait_for_a_copy(n, 1000)[0] == 0
+    assert [wait_for_a_copy(n, 100_000)[0] for _ in range(3)] == [1, 1, 0]
 
 
 def test_the_copies_for_one_follower_do_not_delay_those_for_another():
@@ -161,11 +194,6 @@ def test_a_small_run_is_repeated_at_each_sign_of_a_loss():
     assert [overtaken(n, [3]).count(1) for _ in range(5)] == [3] * 5
 
 
-def test_a_large_run_waits_also_if_its_follower_is_silent():
-    n = with_a_large_slot(4_000_000)
-    assert [tick for tick in range(1, 30) if ticked(n)] == [2, 12, 24]
-
-
 def test_a_large_run_that_is_chosen_meanwhile_keeps_its_intervals():
     n = with_a_large_slot(4_000_000)
     assert overtaken(n, [2, 3]).count(1) == 1
@@ -174,7 +202,7 @@ def test_a_large_run_that_is_chosen_meanwhile_keeps_its_intervals():
     for tick in range(1, 30):
         n.step(Behind(FIRST, 3, 1, 0))
         copies += [tick] * overtaken(n, [2, 3]).count(1)
-    assert copies == [10, 20]
+    assert copies == [2, 6, 14, 24]
 
 
 def test_copies_of_an_open_run_do_not_starve_a_follower_that_lacks_chosen_ones():
@@ -191,7 +219,7 @@ def test_copies_of_an_open_run_do_not_starve_a_follower_that_lacks_chosen_ones()
     assert copies.count(1) >= 3
 
 
-def test_a_follower_that_votes_for_each_batch_catches_up_without_a_budget():
+def test_a_follower_that_votes_for_each_batch_catches_up_without_a_wait():
     n = leader(check_quorum=False)
     for _ in range(3):
         slot = n.propose(bytes(8_000_000))
