@@ -42,6 +42,7 @@ GROUPS = {
     "What to check": """
         strict no-proof no-recovery without quorums property liveness constraint no-deadlock unfair
         from at action membership-changes candidates max-set-size waive variant call
+        accept-slower load
         """,
     "Runs": """
         duration model clients leases drift clock-error real virtual kills
