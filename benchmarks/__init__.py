@@ -19,7 +19,6 @@ Targets and comparisons with an earlier release are only printed:
 - `edit_loop.py`: `check` and `prove` with an empty cache, and `check raft` after an edit.
 - `in_turns.py`: the cores and `refine impl`.
 - `quick_test.py`: `refine impl --quick`, the full test, and the report of a rare bug.
-- `recovery_comparison.py`, with `timed_cluster.py`: the cores on faulty networks.
 
 Also in this folder:
 

@@ -1,7 +1,6 @@
 """`python -m benchmarks.recovery [--quick | --write]`: what a disturbance costs the cores.
 
 This uses the network of `conformance/scenarios/recovery/`, with real sizes and default options.
-With `--against COMMIT...`, it prints the tables of `recovery_comparison.py` instead.
 """
 
 import sys
@@ -9,7 +8,6 @@ from collections.abc import Callable
 from math import inf
 from random import Random
 
-from benchmarks import recovery_comparison
 from benchmarks.page import UNDER_STRESS, BenchmarkError, publish, table
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.liveness_adapter import leader_of
@@ -28,10 +26,8 @@ in a second.
 
 {rows}
 
-With `--against COMMIT...`, the command compares both cores with those of earlier commits, in
-[further scenarios](recovery_comparison.py) with losses, reordering, mixed sizes,
-slow disks, and links on which small messages overtake large ones. It marks each time that
-exceeds 1.2 times the best earlier one.
+To compare a core with an earlier commit, use
+[`ionian refine impl --against`](../docs/how-to/compare-with-a-revision.md).
 """
 _TICK_MS = 100
 _STEP_MS = 2
@@ -189,6 +185,4 @@ def measure(quick: bool) -> tuple[str, bool]:
 
 
 if __name__ == "__main__":
-    if any(word.startswith("--against") for word in sys.argv):
-        sys.exit(recovery_comparison.main(sys.argv[1:]))
     sys.exit(publish(UNDER_STRESS, measure))

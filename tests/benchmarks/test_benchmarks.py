@@ -2,16 +2,13 @@
 
 import re
 from dataclasses import replace
-from importlib import import_module
 
 import pytest
 
 from benchmarks import __main__ as benchmark
-from benchmarks import against_tlc, commands, explorers, recovery, recovery_comparison
+from benchmarks import against_tlc, commands, explorers, recovery
 from benchmarks.explorers import Exploration
 from benchmarks.page import BenchmarkError, publish
-from benchmarks.recovery_comparison import Figures, Row
-from benchmarks.timed_cluster import Network
 
 QUICK = benchmark.paxos(1), benchmark.paxos(2)
 COUNTS = {1: (73, 8), 2: (3_921, 16)}
@@ -117,15 +114,3 @@ def test_missing_peers_are_said_to_be_missing(monkeypatch, capsys):
     page = capsys.readouterr().out
     assert "- Spin: no spin and no gcc on the PATH" in page
     assert "| Ionian | 1 | 2 | 39,000 | 40 MB |" in page
-
-
-@pytest.mark.slow
-def test_a_comparison_repeats_its_runs_and_marks_a_slower_tree():
-    row = Row("lossy", Network(loss=0.05), duration_ms=1000, is_one_down=True)
-    lines = list(recovery_comparison.lines({"same": import_module}, [row], seeds=1))
-    for line in (lines[2], lines[5]):
-        _, earlier, ours, missed = line.strip("|").split("|")
-        assert (ours, missed.strip()) == (earlier, "")
-        assert 44 <= int(ours.split("/")[0]) < 100
-    earlier = [Figures(50, 100, 1, 4), Figures(40, 200, 1, 8)]
-    assert recovery_comparison.misses(Figures(60, 110, 9, 4), earlier) == ["median 1.50"]

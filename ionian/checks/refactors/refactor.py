@@ -6,14 +6,20 @@ from dataclasses import asdict, replace
 
 from ionian.checks.refactors.old_proof import OldStatus
 from ionian.checks.refactors.proof import Proof, Status
+from ionian.checks.refactors.recovery import Recovery
 from ionian.checks.refactors.stages import Pipeline, Stage, StageLog
 from ionian.conformance.campaign import PROOF_NOT_RUN, UNSEEN_BY_MONITOR, Campaign
 from ionian.conformance.refactor_check.coverage.reach import Gap, Reach, reach_of
 from ionian.conformance.refactor_check.differential.behaviour import SHRINK_SPEEDUP
 from ionian.conformance.refactor_check.differential.changed_lines import ChangedLines, changed_lines
-from ionian.conformance.refactor_check.source_diff.revision import read_revision, read_working_tree
+from ionian.conformance.refactor_check.source_diff.revision import (
+    Revision,
+    read_revision,
+    read_working_tree,
+)
 from ionian.conformance.refactor_check.versions import Versions, root
 from ionian.conformance.scenarios.log_driver import LogDriver
+from ionian.conformance.scenarios.runs import Runs
 from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered, obstacle
 from ionian.model_check.shared.words.wording import counted
@@ -23,6 +29,17 @@ from ionian.spec.language import IonianError
 LEFT_OUT_OF_PROOF = "the proof leaves out"
 ASSUMED_BY_PROOF = "the proof assumes"
 OTHER_FILES = "not covered: changes in"
+
+
+def revision_of(system: Runs, name: str) -> Revision:
+    """A revision that has this implementation. Raises IonianError."""
+    if system.make_node:
+        raise IonianError(f"--against checks only the code in impl/, not {system.make_node}")
+    revision = read_revision(root(), name)
+    if f"{system.place}/__init__.py" not in revision.files:
+        problem = f"{revision} has no {system.place} in {root()}"
+        raise IonianError(f"--against: {problem}; name a commit that has it")
+    return revision
 
 
 class Refactor(BaseResult):
@@ -35,6 +52,7 @@ class Refactor(BaseResult):
         revision: The old code, as git names it.
         must_be_same: Whether a difference in behaviour is a failure.
         must_keep_proof: Whether it is a failure if the old code was proved and the new is not.
+        accepts_slower: Whether a clearly worse recovery is only a note.
         on_stage: Called as each stage of the check ends.
     """
 
@@ -45,26 +63,24 @@ class Refactor(BaseResult):
         *,
         must_be_same: bool = False,
         must_keep_proof: bool = False,
+        accepts_slower: bool = False,
         on_stage: Callable[[Stage], None] = lambda _: None,
     ) -> None:
         self._stages = StageLog(on_stage)
         self.campaign, self.must_be_same = campaign, must_be_same
         self.must_keep_proof = must_keep_proof
-        system = campaign.system
-        if system.make_node:
-            raise IonianError(f"--against checks only the code in impl/, not {system.make_node}")
         if campaign.quick and must_keep_proof:
             raise IonianError("--quick runs no proof, which --keep-proof needs; give only one")
         self._root = root()
-        self.revision = read_revision(self._root, revision)
-        if f"{system.place}/__init__.py" not in self.revision.files:
-            problem = f"{self.revision} has no {system.place} in {self._root}"
-            raise IonianError(f"--against: {problem}; name a commit that has it")
+        self.revision = revision_of(campaign.system, revision)
         files = read_working_tree(self._root)
         self._versions = Versions(
             campaign.tolerant_runs, self.revision, files, self._stages.end_trees
         )
-        self.pipeline = Pipeline(self._versions, campaign, self._stages, must_be_same=must_be_same)
+        self.recovery = Recovery(campaign, self.revision, is_accepted=accepts_slower)
+        self.pipeline = Pipeline(
+            self._versions, campaign, self._stages, self.recovery, must_be_same=must_be_same
+        )
         self.changes, self.behaviour = self._versions.changes, self.pipeline.behaviour
         self.changed_defaults = self._versions.changed_defaults
         self.reach = Reach(0, 0, 0, [])
@@ -198,6 +214,7 @@ class Refactor(BaseResult):
         notes = [c for c in of_runs if c not in obstacles and c.what not in needless]
         return (
             *obstacles,
+            *self.recovery.caveats,
             *self._caveats_of_proof(),
             *self._caveats_of_reach(),
             *self._caveats_of_comparison(),
@@ -272,6 +289,7 @@ class Refactor(BaseResult):
                 ],
                 "changed_lines": self.changed_lines and asdict(self.changed_lines),
             },
+            "recovery": self.recovery.to_json(),
             "proof": proof,
             "old_proof": self.pipeline.old_proof.value,
             "runs": self.campaign.verdict,

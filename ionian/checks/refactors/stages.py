@@ -8,6 +8,7 @@ from typing import NamedTuple
 from ionian.checks.code_proofs import DEFAULT_NODES, PROVABLE
 from ionian.checks.refactors.old_proof import OldProof, OldStatus
 from ionian.checks.refactors.proof import Proof, Prover, Status
+from ionian.checks.refactors.recovery import Extent, Recovery
 from ionian.checks.refactors.runner import Runner, RunResult, SeedResult
 from ionian.conformance.campaign import Campaign
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
@@ -62,11 +63,13 @@ class Pipeline:
         versions: Versions,
         campaign: Campaign,
         stages: StageLog,
+        recovery: Recovery,
         *,
         must_be_same: bool,
     ) -> None:
         self._versions, self._campaign = versions, campaign
         self._must_be_same, self._stages = must_be_same, stages
+        self._recovery = recovery
         self._runner = Runner(versions, stops_at_difference=must_be_same)
         self._prover: Prover | None = None
         self.behaviour = Behaviour(versions.old_code)
@@ -110,6 +113,8 @@ class Pipeline:
                     self._runner.watch(part.runs)
                     self._count_seeds({seed: sizes[seed] for seed in part.seeds})
             self._end_runs()
+            if not self._has_failing_run and not campaign.stopped:
+                self._compare_recovery(sizes)
             if self._prover is not None and not self.has_failed and not campaign.stopped:
                 self._see_proof(self._prover.wait(progress))
             if self._old_prover is not None and not self.has_failed and not campaign.stopped:
@@ -167,6 +172,24 @@ class Pipeline:
         extent.log = max(extent.log, result.extent.log)
         extent.lag = max(extent.lag, result.extent.lag)
         self._progress(self._campaign)
+
+    # --- Recovery
+
+    def _compare_recovery(self, seeds: Iterable[int]) -> None:
+        recovery, versions, behaviour = self._recovery, self._versions, self.behaviour
+        if recovery.extent is Extent.NO_LOG:
+            return
+        has_edits = any(file.startswith("impl/") for file in versions.changed_files)
+        # The runs set each option, so they miss a changed default.
+        may_differ = behaviour.differing or behaviour.obstacles or versions.changed_defaults
+        if not has_edits and versions.runs_the_old_code():
+            recovery.extent = Extent.SAME_CODE
+        elif self._campaign.quick and not may_differ:
+            recovery.extent = Extent.SAME_OUTPUTS
+        else:
+            recovery.compare_drawn_loads(seeds)
+            if recovery.extent is Extent.COMPARED:
+                self._stages.end("loads", recovery.finding)
 
     # --- The proof
 
