@@ -191,7 +191,7 @@ def test_the_command_reports_a_worsening_repeats_it_and_accepts_it(tmp_path):
     assert "threshold: 2 times a time plus 1 s" in found.text
     assert len(found.screen.splitlines()) <= 23
     first = json.loads(file.read_text())["against"]["recovery"]["worsenings"][0]
-    assert "loss" not in first["load"], "the drawn load has losses, which do not matter"
+    assert "burst" not in first["load"], "the drawn load has a burst, which does not matter"
 
     command = re.search(r"ionian (.* --load .*)", found.screen)[1]
     again = repository.ionian(f"{command} --json {file}")
