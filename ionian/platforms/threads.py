@@ -10,6 +10,7 @@ import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 
+from ionian.platforms.cores import one_core
 from ionian.platforms.engine_lock import in_this_turn
 from ionian.platforms.resources import address_limit
 from ionian.platforms.thread_state import with_this_state
@@ -43,7 +44,12 @@ class ThreadPool(ThreadPoolExecutor):
 
     def submit[**P, R](self, fn: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         """Queue a job, which runs with the caller's turn and with its context of a spec."""
-        return super().submit(in_this_turn(with_this_state(fn)), *args, **kwargs)
+
+        def on_a_core() -> R:
+            with one_core():
+                return fn(*args, **kwargs)
+
+        return super().submit(in_this_turn(with_this_state(on_a_core)))
 
     def _adjust_thread_count(self) -> None:
         # `submit` calls this after it has queued the job. An error would lose the job's future.

@@ -15,6 +15,7 @@ from multiprocessing.connection import Connection, wait
 from typing import cast
 
 from ionian.errors import InternalError, IonianError
+from ionian.platforms import cores
 from ionian.platforms.children import (
     Child,
     StartMethod,
@@ -120,18 +121,21 @@ def share[Job, Result](
     `poll` is called often while they work, and may raise. The caller may append to `jobs` whenever
     it has received a result. `own_job` runs in this process first, on the last worker's core.
     """
-    given = min(count, len(jobs))
+    given = min(cores.usable(count), len(jobs))
     workers: list[Worker[Job, Result]] = []
 
     def give_waiting_jobs() -> None:
         nonlocal given
-        for place, worker in enumerate(workers):
-            if worker.job is None and given < len(jobs):
-                if not worker.process.is_alive():
-                    worker.stop()
-                    workers[place] = new_worker()
-                workers[place].give(jobs[given])
-                given += 1
+        while given < len(jobs) and sum(w.job is not None for w in workers) < cores.usable(count):
+            idle = next((worker for worker in workers if worker.job is None), None)
+            if idle is not None and not idle.process.is_alive():
+                idle.stop()
+                workers.remove(idle)
+                continue
+            if idle is None:
+                workers.append(idle := new_worker())
+            idle.give(jobs[given])
+            given += 1
 
     try:
         for _ in range(given):
@@ -141,8 +145,10 @@ def share[Job, Result](
             if worker is workers[-1]:
                 own_job()
             worker.give(job)
-        while busy := [w for w in workers if w.job is not None]:
+        while any(w.job is not None for w in workers):
             poll()
+            give_waiting_jobs()  # there may be more cores now
+            busy = [w for w in workers if w.job is not None]
             ready = wait([w.pipe for w in busy], _POLL_SECONDS)
             for worker in [w for w in busy if w.pipe in ready]:
                 result = worker.take()

@@ -21,6 +21,7 @@ from ionian.model_check.explore.search.boxes.worker import (
     Report,
     Task,
 )
+from ionian.platforms import cores
 from ionian.platforms.threads import ThreadPool
 
 type Work = Callable[[Sequence[Page], Sequence[Task]], Report]
@@ -103,7 +104,7 @@ class WorkerPool:
 
     def _reports(self, waiting: deque[Task]) -> Generator[tuple[_Member, Report]]:
         rows = sum(len(task.rows) for task in waiting)
-        workers = min(self._max_threads, len(waiting))
+        workers = min(cores.usable(self._max_threads), len(waiting))
         if not self.start_workers and (workers <= 1 or rows < FEW_ROWS):
             member = self._at_home
             while waiting or member.tasks:

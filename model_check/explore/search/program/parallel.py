@@ -12,6 +12,7 @@ from ionian.model_check.explore.common.contract import Options, Outcome, Progres
 from ionian.model_check.explore.common.cost import price_of_state
 from ionian.model_check.explore.common.estimate import estimate
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.platforms.cores import one_core
 from ionian.platforms.threads import ThreadPool
 from ionian.spec.language import Protocol
 
@@ -57,8 +58,9 @@ class ParallelSearch(Engine):
         """
         others = [self.pool.submit(work, number) for number in range(here, self.worker_count)]
         try:
-            for number in range(here):
-                work(number)
+            with one_core():
+                for number in range(here):
+                    work(number)
         finally:
             if others:
                 wait(others)
