@@ -2,7 +2,7 @@
 
 A search over boxes first tries out at a small scope what it can over-approximate. Raft with three
 terms, with four terms and with four nodes all have the same small scope, so one trial serves all
-three. The outcome only affects their speed, because every choice is sound.
+three. Each pays the effort of that trial, so no result depends on which scopes have shared one.
 """
 
 from collections.abc import Iterator, Sequence
@@ -30,7 +30,15 @@ class Trial:
         return cls(type(small), small.scope, frozenset(small.without), unlimited)
 
 
-_outcomes: ContextVar[dict[Trial, Sequence[str]] | None] = ContextVar("trials", default=None)
+@dataclass(frozen=True)
+class TrialOutcome:
+    """The relaxations that a trial has chosen, and the effort that it has taken."""
+
+    relaxed: Sequence[str]
+    effort: int
+
+
+_outcomes: ContextVar[dict[Trial, TrialOutcome] | None] = ContextVar("trials", default=None)
 
 
 @contextmanager
@@ -43,14 +51,14 @@ def sharing_trials() -> Iterator[None]:
         _outcomes.reset(token)
 
 
-def outcome_of(trial: Trial) -> Sequence[str] | None:
-    """The relaxations that this trial has chosen. None if it has not run."""
+def outcome_of(trial: Trial) -> TrialOutcome | None:
+    """None if the trial has not run."""
     outcomes = _outcomes.get()
     return None if outcomes is None else outcomes.get(trial)
 
 
-def share(trial: Trial, relaxed: Sequence[str]) -> None:
+def share(trial: Trial, outcome: TrialOutcome) -> None:
     """Keep an outcome for the other scopes of this check."""
     outcomes = _outcomes.get()
     if outcomes is not None:
-        outcomes[trial] = relaxed
+        outcomes[trial] = outcome

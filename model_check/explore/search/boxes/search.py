@@ -18,8 +18,15 @@ from ionian.model_check.explore.common.contract import (
     ending_in_order,
     give_way_above,
 )
-from ionian.model_check.explore.common.effort import EFFORT_SPENT, OVERTAKEN, SideTask, beside
-from ionian.model_check.explore.common.shared_trials import Trial, outcome_of, share
+from ionian.model_check.explore.common.effort import (
+    EFFORT_SPENT,
+    OVERTAKEN,
+    SideTask,
+    beside,
+    limit,
+    spend,
+)
+from ionian.model_check.explore.common.shared_trials import Trial, TrialOutcome, outcome_of, share
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened
 from ionian.model_check.explore.native.compiling.compiler import Level
@@ -87,10 +94,14 @@ class BoxSearch:
         return out
 
     def _relaxations(self) -> Sequence[str]:
+        if self._shared is not None:
+            spend(self._shared.effort)
+            return self._shared.relaxed
         if self._trial is None or self.small_engine is None:
-            return self._shared or ()
-        relaxed = choose_relaxations(self.small_engine)
-        share(self._trial, relaxed)
+            return ()
+        with beside(meter := limit(math.inf)):
+            relaxed = choose_relaxations(self.small_engine)
+        share(self._trial, TrialOutcome(relaxed, meter.spent))
         return relaxed
 
     def _decide(self, relaxed: Sequence[str]) -> None:

@@ -1,7 +1,10 @@
-"""A search gives the same answer whether it runs its trial, or takes over another scope's."""
+"""A search has the same answer and effort whether it runs its trial, or takes over another's."""
+
+import math
 
 import pytest
 
+from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.shared_trials import sharing_trials
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.spec.language import Scope
@@ -15,10 +18,12 @@ pytestmark = pytest.mark.slow
 
 def searched(protocol, **options):
     search = box_search(protocol, **options)
-    try:
-        return answer(search.run()), search.outcome.loose, search.small_engine is not None
-    except NotLocal:
-        return "not local", (), search.small_engine is not None
+    with effort.only((meter := effort.limit(math.inf),)):
+        try:
+            found = answer(search.run()), search.outcome.loose
+        except NotLocal:
+            found = "not local", ()
+    return found, meter.spent, search.small_engine is not None
 
 
 @pytest.mark.parametrize("seed", shifted(range(8)))
