@@ -5,7 +5,8 @@ context. Each thread has its own, so threads can step through different protocol
 """
 
 import threading
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -89,6 +90,17 @@ _latest: list[Context | None] = [None]
 def activate(context: Context) -> None:
     """Make a context the active one in this thread."""
     _thread.context = _latest[0] = context
+
+
+@contextmanager
+def keeping_active() -> Iterator[None]:
+    """The body may run other protocols in the midst of one."""
+    before = _thread.context
+    try:
+        yield
+    finally:
+        if before is not None:
+            activate(before)
 
 
 def active() -> Context:
