@@ -1,7 +1,7 @@
 """The steps that can never happen again after a stuck start, with the guards that refuse them."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ionian.language import ir
@@ -120,7 +120,13 @@ class Guards:
         guards = (s for s in self.protocol.ir.action(name).body if isinstance(s, ir.Require))
         first = next((guard.place for guard in guards), ir.NOWHERE)
         is_first = (first.file, first.line) == (place.file, place.line)
-        return BlockedStep(name, refusal, is_new=self._is_new(place), is_first_guard=is_first)
+        return BlockedStep(
+            name,
+            replace(refusal, focus=None),
+            is_new=self._is_new(place),
+            is_first_guard=is_first,
+            state=nearest.state,
+        )
 
 
 def _steps_of_live_nodes(

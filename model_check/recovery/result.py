@@ -9,7 +9,7 @@ from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import as_json
 from ionian.model_check.shared.words.caveats import Caveat
-from ionian.spec.language import Protocol
+from ionian.spec.language import Protocol, State
 
 STUCK = "recovery_check"
 """What the run of an alarm violates. It is the name of the declaration."""
@@ -49,10 +49,15 @@ class BlockedStep:
 
     action: str
     refusal: Refusal | None
-    """The guard that refuses its nearest step. None if it has no message to receive."""
+    """The guard that refuses its nearest step. None if it has no message to receive.
+
+    It has no `focus`, whose frames could not be sent to another process.
+    """
     is_new: bool = False
     """Whether that guard is in a method that the user has added or edited."""
     is_first_guard: bool = False
+    state: State | None = field(default=None, compare=False, repr=False)
+    """In it, the step is refused. It lacks the history that the goal does not read."""
 
     def to_json(self) -> dict[str, Any]:
         """The action and its guard as JSON values."""

@@ -4,9 +4,10 @@ from dataclasses import dataclass, replace
 
 from ionian.language import ir
 from ionian.language.parsing.recovery import parse_recovery
-from ionian.language.values.context import activate
 from ionian.model_check.recovery.result import Alarm, BlockedStep, Finding, RecoveryResult
 from ionian.model_check.recovery.scopes import enlarged
+from ionian.model_check.shared.explaining.refusal import refusal
+from ionian.model_check.shared.running.history import without_history
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.words.wording import listed, summary_of
 from ionian.report.counterexamples.guard_sentences import Reason, in_words
@@ -82,11 +83,14 @@ def _named(blocked: BlockedStep) -> str:
 
 def _refused(protocol: Protocol, alarm: Alarm, blocked: BlockedStep, fate: str) -> RefusedAction:
     assert blocked.refusal is not None
+    assert blocked.state is not None
     larger = enlarged(protocol, dict(alarm.spare))
-    activate(larger.context)  # the guard's values are those of a state in that scope
+    values = dict(blocked.state.items())
+    history = tuple(each.name for each in larger.ir.variables if each.name not in values)
+    refused = refusal(without_history(larger, history), blocked.state, blocked.refusal.step)
     parameters = protocol.ir.action(blocked.action).parameters
     quorums = [each.name for each in parameters if isinstance(each.domain, ir.QuorumDomain)]
-    reason = in_words(larger, blocked.refusal, any_quorum=quorums)
+    reason = in_words(larger, refused, any_quorum=quorums)
     return RefusedAction(f"{_named(blocked)} {fate}.", reason)
 
 
