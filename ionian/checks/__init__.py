@@ -11,7 +11,10 @@ build a request for it. So they cannot disagree.
 - `conclusion.py`: the verdict from these outcomes, and its caveats.
 - `result.py`: the frozen verdict, and its JSON.
 - `searches.py`: the searches of one scope, of the spec's list, and with other switches.
-- `proof.py`: runs the proof beside the searches, and caches its outcome.
+- `scope_search.py`: one of these searches as a job.
+- `jobs.py`: runs the scopes, the proof and the recovery side by side.
+- `job_process.py`, `spec_pickling.py`: a process for jobs, and how specs and runs get there.
+- `proof.py`: the proof as a job, and the cache of its outcome.
 - `proof_inputs.py`: the key of that cache.
 - `recovery.py`: when a check also asks whether the cluster can always recover.
 - `liveness.py`: tests a variant with the liveness theorems of its parent.

@@ -71,9 +71,9 @@ def conclusion(found: Findings) -> CheckResult:
     if violated is not None:
         caveats = (*_of_violation(found, violated), *violated.context())
     elif found.stopped:
-        caveats = (_of_stop(found), *_of_unfinished_proof(found), *searched.context())
+        caveats = (_of_stop(found), *_provisional(found), *searched.context())
     elif not searched:
-        caveats = (*searched.caveats, *_of_unfinished_proof(found))
+        caveats = (*searched.caveats, *_provisional(found))
     else:
         remarks = (*searched.objections, *objections.values(), *_of_stages(found))
         searched = replace(searched, objections=remarks)
@@ -104,6 +104,7 @@ def conclusion(found: Findings) -> CheckResult:
         open=found.first_open if found.proof is None else found.proof.open,
         walked=tuple(found.walked),
         recovery=tuple(found.recovery),
+        first_stuck=found.first_stuck,
         shortfalls=tuple(filter(None, [objections.get(Stage.WITNESSES)])),
         missed_branches=found.missed_branches,
         unreached=found.unreached,
@@ -151,12 +152,15 @@ def _of_stop(found: Findings) -> Caveat:
     return Caveat("skipped", f"stopped: {found.stopped}", (), so_far, "not_green")
 
 
-def _of_unfinished_proof(found: Findings) -> Iterator[Caveat]:
-    """What is known about the proof of a check that has ended early."""
+def _provisional(found: Findings) -> Iterator[Caveat]:
+    """What is known about the proof and the recovery of a check that has ended early."""
     if found.proof is not None and not found.proof.is_proved:
         yield Caveat("skipped", f"not proved: {found.proof.obstacle}")
     elif found.proof is None and found.first_open:
         yield Caveat("skipped", f"not proved so far: the obligation {found.first_open} is open")
+    if found.first_stuck is not None and (alarm := found.first_stuck.alarm) is not None:
+        steps = counted(len(alarm.trace.steps), "step")
+        yield Caveat("skipped", f"provisional: {MAY_BE_STUCK} after {steps}")
 
 
 def _of_stages(found: Findings) -> Iterator[Caveat]:

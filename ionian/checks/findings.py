@@ -26,6 +26,8 @@ class Findings:
     lost: tuple[str, ...] = ()
     first_open: str = ""
     """The first obligation that stayed open. It is also known if the proof has not finished."""
+    first_stuck: RecoveryResult | None = None
+    """An alarm whose turn has not come, because the earlier stages have not finished."""
     switch_plan: SwitchPlan = field(default_factory=SwitchPlan)
     switched: list[Result] = field(default_factory=list)
     walked: list[Walked] = field(default_factory=list)

@@ -1,22 +1,22 @@
-"""Runs the proof of a spec that is being checked beside the searches, and caches its outcome.
+"""The proof of a spec that is being checked, as a job, and the cache of its outcome.
 
-One process proves in idle time, and notes its progress in the cache. Even that slows a search, so
-it begins after the first scope, which has most violations. If it has not finished when the searches
-end, all workers do the rest. Z3 is imported only for that.
+An attempt notes its progress in the cache, so one that is repeated continues where it was ended.
 
-That first attempt is brief, because a broken proof should soon lead to the walks. If a required
+The first attempt is brief, because a broken proof should soon lead to the walks. If a required
 obligation only lacks effort, a second attempt with the effort of `prove` runs beside these walks.
 """
 
 import time
-from collections.abc import Callable, Collection, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Collection
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import msgspec
 
+from ionian.checks.job_process import OpenObligation, Status, Tell
+from ionian.checks.jobs import Job, Jobs
 from ionian.checks.required_proofs import proved_parents, required_of
 from ionian.language.unedited import is_unedited
 from ionian.model_check.checking.proof_outcome import ProofOutcome
@@ -24,19 +24,18 @@ from ionian.model_check.explore.common.contract import Options, end_after
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import shipped_name, spec_reference
 from ionian.platforms import cache
-from ionian.platforms.background_work import BackgroundWork
 from ionian.platforms.resources import SOLVER_BYTES, default_workers
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.shipped_proofs.of_a_spec import has_lemmas, has_proof, proof_in_file
-from ionian.spec.language import IonianError, Protocol, SpecError
+from ionian.spec.language import Protocol, SpecError
 
 if TYPE_CHECKING:
     from ionian.model_check.prove.for_a_check import Supports
 
+PROVING = "proving the spec for any size"
 _FOLDER = "searched"
 _BATCH = 16
 """The obligations between two records of an attempt's progress."""
-_POLL_SECONDS = 0.1
 
 
 @dataclass(frozen=True)
@@ -96,7 +95,7 @@ class _Progress:
 
 @dataclass(frozen=True)
 class _Work:
-    """One attempt, which another process can take over."""
+    """One attempt. It raises Stopped at the user's time limit."""
 
     spec: type[Protocol]
     asked: tuple[str, ...]
@@ -105,14 +104,20 @@ class _Work:
     jobs: int = 0
     """The number of processes for the solver, or 0 to use this one."""
     memory: int | None = None
+    max_time: float | None = None
     left_open: str = ""
     """For the second attempt: the obligation that the first one has left open."""
 
-    def __call__(
-        self,
-        poll: Callable[[int, int], None] = lambda _, __: None,
-        stays_open: Callable[[str], None] = lambda _: None,
-    ) -> ProofOutcome:
+    def __call__(self, tell: Tell) -> ProofOutcome:
+        began = time.monotonic()
+
+        def poll(discharged: int, count: int) -> None:
+            end_after(self.max_time, time.monotonic() - began)
+            tell(Status(f"{PROVING}: {discharged} of {count} obligations"))
+
+        def stays_open(label: str) -> None:
+            tell(OpenObligation(label))
+
         if known := self.cached():
             return known
         progress = _Progress(f"{self._key} so far") if self._key else None
@@ -132,10 +137,6 @@ class _Work:
             cache.write(self._key, msgspec.json.encode(found), _FOLDER)
         elif self._key and self.left_open and not found.is_stopped:
             cache.write(self._key_if_in_vain, msgspec.json.encode(found), _FOLDER)
-
-    def __reduce__(self) -> tuple[Callable[..., _Work], tuple[object, ...]]:
-        others = (self.asked, self.without, self.jobs, self.memory, self.left_open)
-        return _work_for, (spec_reference(self.spec), *others)
 
     def _may_have_a_whole_proof(self) -> bool:
         """A variant's own lemmas may suffice where the inherited ones fail, as in `prove`."""
@@ -197,59 +198,27 @@ class _Work:
         return repr(("proof", inputs, spec.ir.place.file, goals, self.without)) if inputs else ""
 
 
-def _work_for(reference: str, *others: Any) -> _Work:
-    return _Work(find_protocol(reference), *others)
-
-
 class Attempt:
-    """The proof of one check. `options` has its workers and limits.
-
-    `stays_open` receives the first open obligation, as soon as this process learns of it.
-    """
+    """The proof of one check. `stays_open` receives the first open obligation, once it is known."""
 
     def __init__(
-        self,
-        work: _Work,
-        options: Options,
-        show: Callable[[int, int], None],
-        stays_open: Callable[[str], None] = lambda _: None,
+        self, work: _Work, jobs: Jobs, stays_open: Callable[[str], None] = lambda _: None
     ) -> None:
-        self._work = work
-        self._options = options
-        self._show = show
+        self._jobs = jobs
         self._stays_open = stays_open
-        self._first_open = ""
-        self._background: BackgroundWork[ProofOutcome] | None = None
-        self._has_used_idle_time = False
-        self._known: ProofOutcome | None = None
-        """The outcome of the present work, if another process has sent it."""
-
-    def use_idle_time(self) -> None:
-        """Begin to prove in another process, if there is room. Later calls look at its result."""
-        if not self._has_used_idle_time:
-            self._has_used_idle_time = True
-            self._begin_in_background(in_idle_time=True)
-        self._collect()
+        self.first_open = ""
+        """The first obligation that has stayed open so far. Empty if there is none."""
+        self._work = work
+        self._job = self._queued()
 
     def finish(self) -> ProofOutcome:
-        """The outcome. Raises Stopped at the user's time limit."""
-        began = time.monotonic()
-
-        def poll(discharged: int, count: int) -> None:
-            end_after(self._options.max_time, time.monotonic() - began)
-            self._show(discharged, count)
-
-        self.end_background_work()
-        found = self._known or self._work(poll, self._note_open)
-        self._note_open(found.open)
-        return found
+        """The outcome of the latest attempt. Raises Stopped at the user's time limit."""
+        return self._jobs.result(self._job)
 
     def begin_second_attempt(self, first: ProofOutcome) -> None:
-        """Try again with the effort of `prove`, at once if there is room for another process."""
+        """Try again with the effort of `prove`, beside the walks if there is a core for that."""
         self._work = replace(self._work, left_open=first.open)
-        self._known = self._work.cached()
-        if self._known is None:
-            self._begin_in_background(in_idle_time=False)
+        self._job = self._queued()
 
     @property
     def has_second_attempt(self) -> bool:
@@ -258,21 +227,8 @@ class Attempt:
 
     def has_proved_all(self) -> bool:
         """Whether the second attempt has by now proved every property, with all switches."""
-        self._collect()
-        found = self._known if self.has_second_attempt else None
-        return found is not None and found.is_proved and not found.switched_off
-
-    def finish_second_attempt(self) -> ProofOutcome:
-        """Like `finish`. To end its process would waste the effort on the hard obligation."""
-        began = time.monotonic()
-        while self._background is not None and not self._background.has_ended(_POLL_SECONDS):
-            end_after(self._options.max_time, time.monotonic() - began)
-        return self.finish()
-
-    def first_open(self) -> str:
-        """The first obligation that has stayed open so far. Empty if there is none."""
-        self._collect()
-        return self._first_open
+        ended = self._job.results if self.has_second_attempt else []
+        return any(found.is_proved and not found.switched_off for found in ended)
 
     def lost(self, found: ProofOutcome) -> tuple[str, ...]:
         """The properties that must be proved, and that this outcome lacks."""
@@ -282,40 +238,28 @@ class Attempt:
             added = (name for name in found.unproved if name not in expected)
             if asked := asked_of(parent, tuple(added)):
                 work = replace(self._work, spec=parent, asked=asked, without=(), left_open="")
-                expected.update(Attempt(work, self._options, self._show).finish().properties)
+                expected.update(Attempt(work, self._jobs).finish().properties)
         return tuple(name for name in found.unproved if name in expected)
 
     def if_known(self) -> ProofOutcome | None:
         """The outcome, if no work is left to do."""
-        has_process = self._background is not None or self._known is not None
-        if has_process or is_unedited(self._work.spec.ir.place.file):
-            self.end_background_work()
-            return self._known
-        return self._work.cached()
+        if self._job.results:
+            return self._job.results[0]
+        return None if is_unedited(self._work.spec.ir.place.file) else self._work.cached()
 
-    def end_background_work(self) -> None:
-        """End the other process, and keep its outcome if it has finished."""
-        background, self._background = self._background, None
-        if background is not None:
-            self._known = background.result()
-
-    def _begin_in_background(self, *, in_idle_time: bool) -> None:
-        # A limit of memory is for one process.
-        has_room = self._options.workers > 1 and self._options.max_memory is None
-        if has_room and self._work.jobs:
-            with suppress(IonianError):  # the system refuses another process
-                work = replace(self._work, jobs=0)
-                self._background = BackgroundWork(work, in_idle_time=in_idle_time)
-
-    def _collect(self) -> None:
-        if self._background is not None and self._background.has_ended():
-            self.end_background_work()
-        if self._known is not None:
-            self._note_open(self._known.open)
+    def _queued(self) -> Job[ProofOutcome]:
+        job = Job(
+            self._work,
+            has_met_limit=lambda found: found.is_stopped,
+            ended=lambda found: self._note_open(found.open),
+            stays_open=self._note_open,
+            is_likely_to_fail=not self.has_second_attempt,
+        )
+        return self._jobs.add(job)
 
     def _note_open(self, label: str) -> None:
-        if label and not self._first_open:
-            self._first_open = label
+        if label and not self.first_open:
+            self.first_open = label
             self._stays_open(label)
 
 
@@ -325,27 +269,21 @@ def asked_of(spec: type[Protocol], names: Collection[str] | None) -> tuple[str, 
     return tuple(name for name in stated if names is None or name in names)
 
 
-@contextmanager
-def proving(
+def begin_proof(
     spec: type[Protocol],
     without: Collection[str],
     options: Options,
+    jobs: Jobs,
     *,
     in_this_process: bool = False,
-    show: Callable[[int, int], None] = lambda _, __: None,
     stays_open: Callable[[str], None] = lambda _: None,
-) -> Iterator[Attempt | None]:
-    """Begin the proof of a spec. None if nothing is asked, or if not even a parent has a proof."""
+) -> Attempt | None:
+    """Queue the proof of a spec. None if nothing is asked, or if not even a parent has a proof."""
     asked = asked_of(spec, options.properties)
     if not (asked and (has_proof(spec) or proved_parents(spec))):
-        yield None
-        return
-    work = _Work(spec, asked, tuple(sorted(without)))
+        return None
+    work = _Work(spec, asked, tuple(sorted(without)), max_time=options.max_time)
     if not in_this_process:
-        jobs = min(options.workers, default_workers(SOLVER_BYTES, options.max_memory))
-        work = replace(work, jobs=jobs, memory=options.max_memory and options.max_memory // jobs)
-    attempt = Attempt(work, options, show, stays_open)
-    try:
-        yield attempt
-    finally:
-        attempt.end_background_work()
+        count = min(options.workers, default_workers(SOLVER_BYTES, options.max_memory))
+        work = replace(work, jobs=count, memory=options.max_memory and options.max_memory // count)
+    return Attempt(work, jobs, stays_open)

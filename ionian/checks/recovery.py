@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from ionian.checks.job_process import Status, Tell
 from ionian.checks.request import CheckRequest
 from ionian.checks.stages import Cause, Failed, Open, Outcome, Passed, Waived
 from ionian.language.parsing.recovery import checks_recovery, opts_out
@@ -13,6 +14,7 @@ from ionian.platforms.shell import joined
 from ionian.spec.language import Protocol
 
 RECOVERY = "recovery"
+CHECKING = "checking that the cluster can always recover"
 MAY_BE_STUCK = "the cluster may be unable to recover"
 _UNDECIDED = Caveat("skipped", "recovery is not decided", (), "to do without it, add --no-recovery")
 
@@ -22,6 +24,23 @@ def planned_starts(request: CheckRequest) -> list[Protocol]:
     if request.has_one_scope or not checks_recovery(request.spec) or _why_skipped(request):
         return []
     return scopes_for_recovery(request.protocol)
+
+
+def check_starts(
+    starts: Sequence[Protocol], max_time: float | None, max_memory: int | None, tell: Tell
+) -> list[RecoveryResult]:
+    """The result for each scope of starts, up to one that is stuck or has met a limit."""
+    from ionian.model_check.recovery.check import check_recovery  # noqa: PLC0415  # it loads LLVM
+
+    tell(Status(CHECKING))
+    results = []
+    for protocol in starts:
+        results.append(result := check_recovery(protocol, max_time=max_time, max_memory=max_memory))
+        if result.is_stopped and result.reason == "interrupted":
+            raise KeyboardInterrupt  # it ends the check, even if this job runs before its turn
+        if result.is_stopped or result.is_stuck:
+            break
+    return results
 
 
 def _why_skipped(request: CheckRequest) -> str:

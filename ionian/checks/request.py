@@ -46,7 +46,7 @@ class CheckRequest:
     effort: float | None = None
     """The nominal seconds of each search, the first one too. None for the usual limits."""
     in_this_process: bool = False
-    """Whether the proof must start no process."""
+    """Whether the stages must start no process. Each then waits for its turn."""
 
     @property
     def is_witness(self) -> bool:

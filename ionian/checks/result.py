@@ -48,6 +48,8 @@ class CheckResult(BaseResult):
     walked: tuple[Walked, ...]
     recovery: tuple[RecoveryResult, ...]
     """One result for each scope of starts, up to the first alarm. Empty if that was skipped."""
+    first_stuck: RecoveryResult | None
+    """A provisional alarm. It decides nothing, because a violation would still come first."""
     shortfalls: tuple[Caveat, ...]
     """What the searches should have reached, and did not."""
     missed_branches: tuple[MissedBranch, ...]

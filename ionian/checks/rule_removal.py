@@ -99,6 +99,7 @@ class Removals(BaseResult):
             proves=False,
             only_safety=True,
             effort=SECONDS_WITH_ALL_RULES,
+            in_this_process=True,  # a caller's script may lack the guard that a spawn needs
         )
         checked = check_spec(request)
         self.intact |= {each.origin.scope: each for each in checked.searches}

@@ -15,7 +15,7 @@ Processes and threads:
 - `children.py`: starts the process of any worker, as a fork where `forks.py` says that is safe.
 - `workers.py`: shares the jobs of a proof, or the seeds of `refine impl`, among processes.
 - `sandbox.py`: runs a student's code without the user's files, variables and network.
-- `background_work.py`: runs the proof of a check beside its searches and walks.
+- `cores.py`: keeps the threads and workers of a job to the cores that its check grants it.
 - `threads.py`: threads, and pools that continue if the system refuses one.
 - `thread_state.py`: the thread-local state that those threads inherit.
 - `engine_lock.py`: lets threads take turns in the engines, also across a fork.

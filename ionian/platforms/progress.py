@@ -14,6 +14,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from typing import TYPE_CHECKING
 
 from ionian.platforms import threads
@@ -44,6 +45,10 @@ drawing = threading.Lock()
 """Held while the line is drawn, which imports modules and locks a stream. A fork waits for it."""
 
 
+type Relay = Callable[[Callable[[], None]], None]
+"""Passes a call on to the process that shows the progress."""
+
+
 @dataclass
 class _EarlyVerdict:
     """The verdict of the work that one `live` shows. The text is empty until it is known."""
@@ -54,6 +59,7 @@ class _EarlyVerdict:
     if_long: Callable[[Console], None] | None = None
     """Called once, if the verdict is still unknown after `LONG` seconds."""
     began: float = field(default_factory=time.monotonic)
+    relay: Relay | None = None
 
     def print_if_due(self, out: Console) -> None:
         if self.if_long and not self.text and time.monotonic() - self.began >= LONG:
@@ -67,6 +73,7 @@ class _EarlyVerdict:
 
 _verdicts: list[_EarlyVerdict] = []
 _consoles: list[Console] = []
+_relays: list[Relay] = []
 announced: set[str] = set()
 """The warnings that the latest `live` has printed."""
 shown_early: list[str] = []
@@ -83,6 +90,19 @@ def forget_displays() -> None:
     """In a fork: leave the progress and the warnings to the parent."""
     _verdicts.clear()
     _consoles.clear()
+    _relays.clear()
+
+
+@contextmanager
+def relayed(relay: Relay) -> Iterator[None]:
+    """In a worker: the warnings and the early verdicts of the body are those of the command."""
+    _relays.append(relay)
+    _verdicts.append(_EarlyVerdict(is_wanted=False, relay=relay))
+    try:
+        yield
+    finally:
+        _verdicts.pop()
+        _relays.pop()
 
 
 def announce(warning: str) -> None:
@@ -90,7 +110,9 @@ def announce(warning: str) -> None:
 
     Its further lines are commands, which must stay whole to be copied.
     """
-    if _consoles and warning not in announced:
+    if _relays:
+        _relays[-1](partial(announce, warning))
+    elif _consoles and warning not in announced:
         announced.add(warning)
         text, *commands = warning.split("\n")
         out = _consoles[-1]
@@ -107,7 +129,9 @@ def verdict_is_known(verdict: str, subject: str, reason: str = "") -> None:
 
 def show_early(finding: str) -> None:
     """Print a command's first finding beside its progress, unless the report follows at once."""
-    if _verdicts and not _verdicts[-1].text:
+    if _verdicts and (relay := _verdicts[-1].relay):
+        relay(partial(show_early, finding))
+    elif _verdicts and not _verdicts[-1].text:
         early = _verdicts[-1]
         early.since, early.text = time.monotonic(), finding
 
@@ -137,13 +161,14 @@ def without_early_verdict() -> Iterator[None]:
 @contextmanager
 def aside(task: str) -> Iterator[None]:
     """Like `doing`, for searches whose verdicts and warnings are not those of the command."""
-    consoles = _consoles.copy()
+    consoles, relays = _consoles.copy(), _relays.copy()
     _consoles.clear()
+    _relays.clear()
     try:
         with without_early_verdict(), doing(task):
             yield
     finally:
-        _consoles[:] = consoles
+        _consoles[:], _relays[:] = consoles, relays
 
 
 @contextmanager

@@ -35,6 +35,8 @@ from ionian.platforms.engine_lock import exclusive, may_wait
 from ionian.platforms.time_limit import one_clock
 from ionian.spec.language import IonianError, Protocol
 
+type Evidence = Callable[[Request, Result], Result]
+
 
 @exclusive
 def check(
@@ -63,7 +65,7 @@ def check(
     times_preparation: bool = True,
     prover: Prover | None = None,
     walks: bool = False,
-    rule_evidence: bool = True,
+    rule_evidence: bool | Evidence = True,
     needs_witnesses: bool = True,
 ) -> Result:
     """Explore a protocol at its scope, and check its properties.
@@ -83,7 +85,7 @@ def check(
     - `start` begins at the last state of a trace that the protocol allows.
     - `constraints` names the spec's constraints that a state must satisfy to be expanded.
     - If a spec with `thorough_scopes` holds, a few seconds may go into finding the result's
-      `tested_rules`, unless `rule_evidence=False`.
+      `tested_rules`, unless `rule_evidence` is False, or a function that takes this part over.
     - A search that reaches none of the spec's witnesses, or loses one that its parent reaches, is
       inconclusive. `needs_witnesses=False` leaves that to a caller who combines several scopes.
 
@@ -180,9 +182,10 @@ def search_for_witnesses(protocol: Protocol, like: Result) -> Result:
     )
 
 
-def _answer(request: Request, rule_evidence: bool) -> Result:
+def _answer(request: Request, rule_evidence: bool | Evidence) -> Result:
     """Search, and then find runs to the witnesses and, on request, for the rules."""
-    evidence = [with_rule_evidence] if rule_evidence else []
+    part = with_rule_evidence if rule_evidence is True else rule_evidence
+    evidence = [part] if part else []
     return run_schedule(request, explore_with_liveness, with_witness_runs, *evidence)
 
 

@@ -39,6 +39,7 @@ SECONDS_FOR_LARGER = 3.0
 """The same for a scope that no spec lists, and which may therefore be far too large."""
 
 type Search = Callable[[Protocol], Result]
+"""Gets the scopes of a plan in their order, and gives each further one its `seconds_for`."""
 
 
 @dataclass(kw_only=True, repr=False)
@@ -146,6 +147,11 @@ class DefaultCheckResult(SeveralScopes):
                 yield from naming(caveat.kind, caveat.what, names, fix, caveat.effect)
 
 
+def seconds_for(scope: Scope, plan: ScopePlan) -> float:
+    """The nominal seconds of a further scope. The first one is searched to its end."""
+    return SECONDS_FOR_LARGER if scope in plan.larger else MAX_SECONDS
+
+
 @exclusive
 def search_plan(protocol: Protocol, plan: ScopePlan, search: Search) -> DefaultCheckResult:
     """Search the scopes of a plan, up to a violation. Each lacks the protocol's removed rules."""
@@ -171,12 +177,10 @@ def search_plan(protocol: Protocol, plan: ScopePlan, search: Search) -> DefaultC
 
 
 def _add_scope(found: DefaultCheckResult, protocol: Protocol, search: Search) -> None:
-    is_larger = protocol.scope in found.plan.larger
     try:
-        with effort.only((effort.limit(SECONDS_FOR_LARGER if is_larger else MAX_SECONDS),)):
-            found.add(search(protocol))
+        found.add(search(protocol))
     except IonianError as error:
-        if is_larger and isinstance(error, SpecError):
+        if protocol.scope in found.plan.larger and isinstance(error, SpecError):
             found.errors[protocol.scope] = str(error).partition("\n")[0]
             return
         name_the_scope(error, protocol)

@@ -9,7 +9,6 @@ from ionian.model_check.checking.rule_coverage import UNREACHED, rule_caveats
 from ionian.model_check.checking.scope_plan import nearest_allowed
 from ionian.model_check.checking.several_scopes import SeveralScopes
 from ionian.model_check.checking.vacuity import empty_scopes
-from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import ending_in_order
 from ionian.model_check.explore.common.scope_lists import EXAMPLE, NOT_SHOWN, ScopeList, fallback_of
 from ionian.model_check.explore.confirm.result import Result
@@ -26,6 +25,9 @@ SECONDS_BEFORE_FALLBACK = 60.0
 """The nominal seconds of a scope that has a `fallback`."""
 
 EXPECTS_A_VIOLATION = "`thorough_scopes` expects a violation without"
+
+type Search = Callable[[Protocol, float | None], Result]
+"""Searches a scope, for at most some nominal seconds."""
 
 
 @dataclass(kw_only=True, repr=False)
@@ -127,7 +129,7 @@ class ThoroughResult(SeveralScopes):
 @exclusive
 def check_thoroughly(
     protocol: Protocol,
-    search: Callable[[Protocol], Result],
+    search: Search,
     ended: Callable[[ThoroughResult, ThoroughScope], None] = lambda *_: None,
 ) -> ThoroughResult:
     """Search each scope, without the protocol's removed rules. `ended` is called after each.
@@ -167,7 +169,7 @@ def _with_nearest_allowed(protocol: Protocol, scope_list: ScopeList) -> ScopeLis
 
 
 def _search_entry(
-    found: ThoroughResult, position: int, protocol: Protocol, search: Callable[[Protocol], Result]
+    found: ThoroughResult, position: int, protocol: Protocol, search: Search
 ) -> Result:
     """Search a listed scope. If it does not finish, its fallback takes its place in the list."""
     entries = list(found.scope_list.entries)
@@ -175,9 +177,8 @@ def _search_entry(
     at_scope = partial(type(protocol), without=tuple(protocol.without))
     smaller = fallback_of(entry)
     if smaller is None:
-        return search(at_scope(entry.scope))
-    with effort.only((effort.limit(SECONDS_BEFORE_FALLBACK),)):
-        result = search(at_scope(entry.scope))
+        return search(at_scope(entry.scope), None)
+    result = search(at_scope(entry.scope), SECONDS_BEFORE_FALLBACK)
     if result.trace is not None or result.stopped in ("", "interrupted"):
         return result
     try:
@@ -188,4 +189,4 @@ def _search_entry(
     found.seconds += result.total_seconds
     entries[position] = replace(entry, scope=instead.scope, fallback=None)
     found.scope_list = replace(found.scope_list, entries=tuple(entries))
-    return search(instead)
+    return search(instead, None)

@@ -88,7 +88,7 @@ def test_a_size_under_two_names_is_refused(ionian, changed):
 
 
 def test_an_internal_error_has_a_status_of_its_own(monkeypatch, ionian):
-    monkeypatch.setattr("ionian.checks.searches.check", lambda *_, **__: 1 / 0)
+    monkeypatch.setattr("ionian.checks.scope_search.check", lambda *_, **__: 1 / 0)
     status, text = ionian("check consensus")
     assert (status, "Traceback" in text, "Please report it" in text) == (4, False, True)
     assert "ZeroDivisionError" in Path(text.split()[-1]).read_text()

@@ -12,7 +12,9 @@ from ionian.checks.result import CheckResult
 from ionian.cli.model_checking.long_check import quicker_commands
 from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.recovery.result import RecoveryResult
 from ionian.platforms.progress import display, drawing
+from ionian.report.model_checking.recovery import print_provisional_alarm
 from ionian.report.model_checking.search_progress import SearchLine, print_long_check
 from ionian.report.model_checking.several_scopes import Shown, print_before_walks, print_provisional
 from ionian.report.model_checking.thorough import print_scope_row
@@ -76,6 +78,12 @@ class CheckProgress(Listener):
             print_provisional(self._errors, label)
         if also_gets_stderr(console()):
             self.shown.open = label
+
+    @override
+    def run_is_stuck(self, stuck: RecoveryResult) -> None:
+        with drawing:
+            print_provisional_alarm(self._errors, stuck)
+        self.shown.has_stuck_run = also_gets_stderr(console())
 
     @override
     def walks_begin(self, so_far: CheckResult) -> None:

@@ -42,13 +42,7 @@ def print_recovery(out: Console, result: RecoveryResult, *, full: bool = False) 
 
 def print_alarm(out: Console, result: RecoveryResult, *, full: bool = False) -> None:
     """Print the run to a stuck start, why it is stuck, and the verdict."""
-    alarm = result.alarm
-    assert alarm is not None
-    if alarm.trace.steps:
-        print_trace(out, alarm.trace, full=full)
-        out.print()
-    print_why_stuck(out, result)
-    out.print()
+    alarm = _print_story(out, result, full=full)
     print_verdict(out, result.verdict, headline(result))
     print_scope(out, result.origin)
     if alarm.following_states:
@@ -56,6 +50,25 @@ def print_alarm(out: Console, result: RecoveryResult, *, full: bool = False) -> 
     for cause in causes(alarm):
         put(out, cause, 0)
     _print_advice(out, result, alarm)
+
+
+def print_provisional_alarm(out: Console, result: RecoveryResult) -> None:
+    """The same without a verdict, while safety is not decided."""
+    alarm = _print_story(out, result, full=False)
+    put(out, f"provisional: {headline(result)}", 0, style="yellow")
+    for cause in causes(alarm):
+        put(out, cause, 0)
+
+
+def _print_story(out: Console, result: RecoveryResult, *, full: bool) -> Alarm:
+    alarm = result.alarm
+    assert alarm is not None
+    if alarm.trace.steps:
+        print_trace(out, alarm.trace, full=full)
+        out.print()
+    print_why_stuck(out, result)
+    out.print()
+    return alarm
 
 
 def _evidence(result: RecoveryResult, alarm: Alarm) -> str:

@@ -11,7 +11,7 @@ from ionian.model_check.recovery.result import RecoveryResult
 from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.report.model_checking.check import holds_in, naming_properties, print_result
-from ionian.report.model_checking.recovery import print_alarm, print_passes
+from ionian.report.model_checking.recovery import print_alarm, print_passes, print_provisional_alarm
 from ionian.report.model_checking.reservations import with_reservations
 from ionian.report.model_checking.scope_rows import print_searches, print_walks
 from ionian.report.shared.printing import (
@@ -31,6 +31,8 @@ class Shown:
     has_searches: bool = False
     open: str = ""
     """The obligation that the same screen shows as provisional."""
+    has_stuck_run: bool = False
+    """Whether that screen shows a provisional stuck run."""
 
 
 def print_provisional(out: Console, label: str) -> None:
@@ -38,9 +40,17 @@ def print_provisional(out: Console, label: str) -> None:
     put(out, f"provisional: the obligation {label} is open", 0, style="yellow")
 
 
+def print_stuck_run_once(out: Console, found: CheckResult, shown: Shown) -> None:
+    """Print a provisional stuck run, unless the same screen has it already."""
+    if found.first_stuck is not None and not shown.has_stuck_run:
+        shown.has_stuck_run = True
+        print_provisional_alarm(out, found.first_stuck)
+
+
 def print_before_walks(out: Console, found: CheckResult, *, stats: bool, shown: Shown) -> None:
     """Print the result of the searches, because the walks may take a minute."""
     print_scopes_searched(out, found, stats=stats, shown=shown)
+    print_stuck_run_once(out, found, shown)
     if found.open not in ("", shown.open):
         print_provisional(out, found.open)
     scopes = counted(len(found.passed), "scope")
@@ -75,6 +85,7 @@ def print_default_check(
         print_violation(out, found, full=full, stats=stats, shown=shown)
         return
     print_walks(out, found.walked)
+    print_stuck_run_once(out, found, shown)
     out.print()
     meaning = _meaning(found, searched) if found.passed else ""
     print_outcome(out, found, meaning, full=full, stats=stats)

@@ -24,6 +24,7 @@ from ionian.report.model_checking.several_scopes import (
     Shown,
     print_outcome,
     print_scopes_searched,
+    print_stuck_run_once,
     print_violation,
 )
 from ionian.report.shared.printing import put
@@ -96,6 +97,7 @@ def print_thorough_result(
     for result in passed:
         print_warnings(out, result, shown.notes)
     print_walks(out, found.walked)
+    print_stuck_run_once(out, found, shown)
     out.print()
     meaning = with_reservations(_meaning(thorough) + evidence(passed), found)
     print_outcome(out, found, meaning, full=full, stats=stats)

@@ -34,6 +34,15 @@ def held_with(workers: Iterable[int]) -> int:
     return total
 
 
+def at_most_held_with(workers: Iterable[int]) -> int:
+    """An upper bound for `held_with`, which is far quicker. It counts a shared page many times."""
+    total = held()
+    for number in workers:
+        with suppress(psutil.Error):
+            total += psutil.Process(number).memory_info().rss
+    return total
+
+
 def _share_of(process: psutil.Process) -> int:
     if sys.platform == "linux":
         with suppress(psutil.AccessDenied):

@@ -1,11 +1,7 @@
 """A failure ends with its verdict, the user's line and the next step, and is not kept back."""
 
-import time
-
 import pytest
 
-from ionian.checks import searches
-from ionian.checks.proof import Attempt
 from ionian.cli.main import run
 from ionian.model_check.explore.search.walks import on_their_own
 from ionian.model_check.prove import for_a_check
@@ -116,23 +112,3 @@ def test_it_is_shown_while_the_proof_continues(screen, monkeypatch):
     status, report, errors = screen(LOCK + ADDED, name=":Variant")
     assert (status, errors) == (3, "provisional: the obligation init/is_small is open\n")
     assert "not proved so far: the obligation init/is_small is open" in report
-
-
-@pytest.mark.needs("fork")
-def test_it_is_shown_while_the_scopes_are_searched(screen, monkeypatch):
-    search, use_idle_time = searches.check, Attempt.use_idle_time
-
-    def patient(attempt):
-        use_idle_time(attempt)
-        while not attempt.first_open():
-            time.sleep(0.01)
-
-    def up_to_two_nodes(protocol, **settings):
-        return interrupt() if protocol.scope.sizes["node"] > 2 else search(protocol, **settings)
-
-    monkeypatch.setattr(searches, "check", up_to_two_nodes)
-    monkeypatch.setattr(Attempt, "use_idle_time", patient)
-    monkeypatch.setattr("ionian.platforms.background_work._take_lowest_priority", lambda: None)
-    listed = "    thorough_scopes = (ThoroughScope(Scope(node=3), by_default=True),)\n"
-    status, report, errors = screen(WEAK_LEMMA + listed, "--engine interpreter --workers 2")
-    assert (status, f"provisional: {OPEN}" in errors, OPEN in report) == (3, True, True)

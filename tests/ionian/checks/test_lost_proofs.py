@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from ionian import check
-from ionian.checks import searches
+from ionian.checks import scope_search
 from ionian.cli.main import run
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.prove import for_a_check, saved_hints
@@ -193,7 +193,7 @@ def test_an_unfinished_scope_passes_only_with_a_proof(
         result = check(protocol, **settings)
         return replace(result, stopped=EFFORT_SPENT) if protocol.scope.sizes["node"] > 2 else result
 
-    monkeypatch.setattr(searches, "check", stopping)
+    monkeypatch.setattr(scope_search, "check", stopping)
     listed = "    thorough_scopes = (ThoroughScope(Scope(node=3), by_default=True),)\n"
     status, report, _ = ionian_check(text + listed, *options)
     assert (status, "1 more did not finish" in report) == (expected, bool(expected))

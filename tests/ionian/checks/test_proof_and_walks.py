@@ -9,15 +9,14 @@ import pytest
 
 from benchmarks.mutation.walk_seeds import EDITS, edited
 from ionian import Scope, SpecError, assert_holds
-from ionian.checks.proof import proving
 from ionian.cli.main import run
 from ionian.folders import folder_of
-from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.search.walks import on_their_own
 from ionian.model_check.prove import for_a_check
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import SHIPPED
+from tests.ionian.checks.lone_proof import proof_of
 from tests.ionian.checks.proved_locks import (
     ACCEPTS,
     FREE,
@@ -255,8 +254,7 @@ def test_a_wrong_entry_is_refused(entry, error, load_spec, capsys):
 )
 def test_the_brief_proof_suffices_for_a_shipped_spec(name):
     spec = find_protocol(name)
-    with proving(spec, (), Options()) as attempt:
-        found = attempt.finish()
+    found = proof_of(spec)
     assert (found.obstacle, found.switched_off) == ("", ())
     assert set(found.properties) == {claim.name for claim in spec.ir.safety_properties}
 
@@ -273,8 +271,7 @@ def test_the_brief_proof_suffices_for_a_shipped_spec(name):
     ],
 )
 def test_the_brief_proof_suffices_for_a_shipped_variant(file):
-    with proving(find_protocol(str(folder_of("spec").parent / file)), (), Options()) as attempt:
-        assert attempt.finish().obstacle == ""
+    assert proof_of(find_protocol(str(folder_of("spec").parent / file))).obstacle == ""
 
 
 @pytest.mark.long

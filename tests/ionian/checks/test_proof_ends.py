@@ -2,11 +2,10 @@
 
 import pytest
 
-from ionian.checks.proof import proving
 from ionian.errors import InternalError
-from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.prove import for_a_check
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
+from tests.ionian.checks.lone_proof import proof_of
 
 pytestmark = pytest.mark.slow
 
@@ -48,8 +47,7 @@ class Proof(Edit, PaxosProof):
 
 
 def checked(module):
-    with proving(module.Edit, (), Options(), in_this_process=True) as attempt:
-        return attempt.finish()
+    return proof_of(module.Edit, in_this_process=True)
 
 
 def test_an_invariant_that_is_not_inductive_is_only_checked(load_spec):

@@ -6,9 +6,10 @@ from contextlib import suppress
 import pytest
 
 from ionian.checks import proof
-from ionian.model_check.explore.common.contract import Options
+from ionian.checks.listener import Listener
 from ionian.model_check.prove.solving.prover import Prover
 from ionian.spec.paxos import Paxos
+from tests.ionian.checks.lone_proof import proof_of
 from tests.ionian.checks.proved_locks import LOCK, WEAK_LEMMA, WRONG_FOR_THREE
 
 pytestmark = pytest.mark.slow
@@ -21,6 +22,15 @@ OPEN_INVARIANT = f"""{LOCK}
 
 class Ended(Exception):
     pass
+
+
+class EndingAfter(Listener):
+    def __init__(self, count):
+        self.count = count
+
+    def task(self, text):
+        if int(text.partition(": ")[2].split()[0]) > self.count:
+            raise Ended
 
 
 @pytest.fixture
@@ -36,20 +46,15 @@ def attempt(tmp_path_factory, monkeypatch):
 
     monkeypatch.setattr(Prover, "work_on", counted)
 
-    def finish(spec, show=lambda *_: None):
+    def finish(spec, listener=None):
         encoded.clear()
-        with proof.proving(spec, (), Options(), in_this_process=True, show=show) as begun:
-            return begun.finish(), len(encoded)
+        return proof_of(spec, listener, in_this_process=True), len(encoded)
 
     def outcome(spec, ended_after=None):
-        def show(discharged, _):
-            if discharged > ended_after:
-                raise Ended
-
         monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path_factory.mktemp("cache")))
         if ended_after is not None:
             with suppress(Ended):
-                finish(spec, show)
+                finish(spec, EndingAfter(ended_after))
         return finish(spec)
 
     return outcome

@@ -7,7 +7,7 @@ import pytest
 
 from ionian import check
 from ionian.checks import check_spec as module
-from ionian.checks import conclusion, outcomes, searches, stages
+from ionian.checks import conclusion, outcomes, scope_search, stages
 from ionian.checks.check_spec import check_spec
 from ionian.checks.request import CheckRequest
 from ionian.checks.stages import TABLE, Cause, Failed, Open, Passed, Stage, Waived, status_of
@@ -68,7 +68,7 @@ def stopping(is_large, reason=EFFORT_SPENT):
         result = check(protocol, **settings)
         return replace(result, stopped=reason) if is_large(protocol.scope.sizes) else result
 
-    return patching(searches, "check", search)
+    return patching(scope_search, "check", search)
 
 
 def finding(found, **others):

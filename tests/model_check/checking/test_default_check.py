@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from ionian import check
-from ionian.checks import searches as command
+from ionian.checks import scope_search as command
 from ionian.cli.main import run
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.explore.common.scope_lists import NOT_SHOWN, ScopeList
@@ -133,7 +133,7 @@ def test_an_unfinished_scope_leaves_no_verdict(reason, ionian_check, monkeypatch
         return replace(result, stopped=reason) if limits[1:] else result
 
     monkeypatch.setattr(command, "check", stopping)
-    found_status, report, found = ionian_check(SPEC)
+    found_status, report, found = ionian_check(SPEC, "--workers", "1")
     assert (found_status, limits) == (3, [None, None])
     assert found["verdict"] == "inconclusive"
     assert "test all" not in report

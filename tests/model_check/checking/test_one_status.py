@@ -227,8 +227,8 @@ def test_a_search_that_the_users_limit_stops_gives_no_answer(question, ionian, m
         result = check(protocol, **options)
         return replace(result, stopped="time limit of 60 s") if len(limits) == 2 else result
 
-    monkeypatch.setattr("ionian.checks.searches.check", stopping)
-    status, report = ionian(f"check door.py:Door --max-time 60 {question}", "")
+    monkeypatch.setattr("ionian.checks.scope_search.check", stopping)
+    status, report = ionian(f"check door.py:Door --max-time 60 --workers 1 {question}", "")
     assert (status, set(limits), len(limits) > 2) == (3, {60}, True)
     assert report.count("; not finished") == 1
 

@@ -6,6 +6,8 @@ from dataclasses import replace
 import pytest
 
 from ionian import Scope, check, refine
+from ionian.checks.check_spec import check_spec
+from ionian.checks.request import CheckRequest
 from ionian.cli.main import run
 from ionian.model_check.checking import check as check_module
 from ionian.model_check.checking import default_check, smaller_searches, witness_runs
@@ -123,12 +125,13 @@ def test_one_clock_covers_all_parts_of_a_check(load_spec, monkeypatch):
 def test_the_limit_of_a_further_scope_is_counted(load_spec, monkeypatch):
     room = load_spec(ROOM).Room
 
-    def search(protocol, seconds=None):
-        return check(protocol, engine="interpreter", deadlock=False, max_time=seconds)
-
     monkeypatch.setattr(default_check, "MAX_SECONDS", 0.002)
-    found = default_check.search_plan(room(), ScopePlan((Scope(node=2), Scope(node=5))), search)
-    assert (found.verdict, found.further[0].stopped) == ("holds", EFFORT_SPENT)
+    plan = ScopePlan((Scope(node=2), Scope(node=5)))
+    monkeypatch.setattr("ionian.checks.searches.plan_for", lambda *_, **__: plan)
+    settings = {"engine": "interpreter", "deadlock": False}
+    request = CheckRequest(spec=room, protocol=room(), has_sizes=False, settings=settings)
+    found = check_spec(request).searched
+    assert (found.first.verdict, found.further[0].stopped) == ("holds", EFFORT_SPENT)
 
 
 @pytest.mark.slow

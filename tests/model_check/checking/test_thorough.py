@@ -181,7 +181,7 @@ def test_an_interrupted_climb_keeps_its_rows(load_spec):
         raise KeyboardInterrupt
 
     found = check_thoroughly(
-        load_spec(ROOM).Room(), lambda each: check(each, engine="interpreter"), interrupt
+        load_spec(ROOM).Room(), lambda each, _: check(each, engine="interpreter"), interrupt
     )
     assert (found.verdict, found.stopped, len(found.results)) == ("inconclusive", "interrupted", 1)
 

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ionian.checks import searches as command
+from ionian.checks import scope_search as command
 from ionian.cli.main import run
 from ionian.cli.model_checking.long_check import quicker_commands
 from ionian.model_check.explore.common.contract import Progress

@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from ionian.checks import searches as command
+from ionian.checks import scope_search as command
 from ionian.cli.main import run
 from ionian.cli.model_checking import check_progress
 from ionian.model_check.explore.common.contract import Progress
@@ -90,7 +90,7 @@ def test_the_bare_check_has_one_progress_line_that_names_each_scope(load_spec, m
 
     monkeypatch.setattr(check_progress, "display", recorded)
     monkeypatch.setattr(command, "check", looking)
-    assert run(["check", load_spec(SPEC).__file__]) == 0
+    assert run(["check", load_spec(SPEC).__file__, "--workers", "1"]) == 0
     assert len(set(displays)) == 1
     assert lines == ["scope 1 of 2  starting", "scope 2 of 2 (1 holds)  working"]
 
