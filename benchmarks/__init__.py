@@ -16,7 +16,7 @@ this folder's README.md for the figures under stress:
 
 Targets and comparisons with an earlier release are only printed:
 
-- `edit_loop.py`: `check` and `prove` with an empty cache, and `check raft` after an edit.
+- `edit_loop.py`, with `job_chain.py`: `check` and `prove` with an empty cache, and after an edit.
 - `in_turns.py`: the cores and `refine impl`.
 - `quick_test.py`: `refine impl --quick`, the full test, and the report of a rare bug.
 - `recovery_comparison.py`, with `timed_cluster.py`: the cores on faulty networks.
