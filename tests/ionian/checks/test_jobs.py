@@ -114,6 +114,8 @@ def test_the_order_of_the_endings_changes_nothing(name, checked, done_here, monk
     status, text = CASES[name]
     *alone, _ = checked(text, "--workers 1")
     assert alone[0] == status
+    # A violation does not wait for the proof, so it must not report one that has ended by chance.
+    assert (alone[2]["proof"] is None) == name.startswith("unsafe")
     for seed, workers in zip(shifted(range(2)), (2, 6), strict=True):
         with monkeypatch.context() as patch:
             shuffle_the_endings(patch, seed)
