@@ -36,6 +36,7 @@ class Lemma:
     """The lemmas and invariants with which it is inductive in the small scopes."""
     topic: str = "found"
     clauses: tuple[Clause, ...] = field(default=(), compare=False, repr=False)
+    doc: str = field(default="", kw_only=True)
 
     @property
     def method(self) -> str:
@@ -44,7 +45,8 @@ class Lemma:
         uses = f", uses=({names})" if self.uses else ""
         mark = statement(f'@lemma("{self.topic}"{uses})', depth=1)
         returned = statement(f"return {self.text}", depth=2)
-        return f"{mark}    def {self.name}(self) -> bool:\n{returned}"
+        doc = f'        """{self.doc}"""\n' if self.doc else ""
+        return f"{mark}    def {self.name}(self) -> bool:\n{doc}{returned}"
 
 
 @dataclass(frozen=True)
@@ -82,21 +84,27 @@ class Draft:
     def _with_body(self) -> type[Protocol]:
         if not self.body:
             return self.spec
-        # An import cannot name every class: its file may be called `my-lock.py`.
         named = {cls.__name__: cls for cls in (self.spec, *self.classes, *self.order)}
-        classes = ModuleType(f"classes_of_found_lemmas_{next(_modules)}")
-        vars(classes).update(named)
-        sys.modules[classes.__name__] = classes
         lines = [f"from ionian.spec.language import {', '.join(self.functions)}"]
-        lines += [f"from {classes.__name__} import {', '.join(named)}"]
         name = f"{self.spec.__name__}WithLemmas"
         lines += [f"class {name}({self.spec.__name__}):", self.body]
         if vars(self.spec).get("optional_parts"):
             lines += [f"    optional_parts = {self.spec.__name__}.optional_parts"]
-        with tempfile.TemporaryDirectory() as folder:
-            path = Path(folder) / f"found_lemmas_{next(_modules)}.py"
-            path.write_text("\n".join(lines), encoding="utf-8")
-            return find_protocol(f"{path}:{name}")
+        return load_source(named, lines, name)
+
+
+def load_source(names: Mapping[str, object], lines: Sequence[str], name: str) -> type[Protocol]:
+    """The class that some lines define, in a file that already has some global names."""
+    # An import cannot name every class: its file may be called `my-lock.py`.
+    given = ModuleType(f"classes_of_found_lemmas_{next(_modules)}")
+    imported = {key: value for key, value in names.items() if not key.startswith("__")}
+    vars(given).update(imported)
+    sys.modules[given.__name__] = given
+    text = "\n".join([f"from {given.__name__} import {', '.join(imported)}", *lines])
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder) / f"found_lemmas_{next(_modules)}.py"
+        path.write_text(text, encoding="utf-8")
+        return find_protocol(f"{path}:{name}")
 
 
 def _without(spec: type[Protocol], names: frozenset[str]) -> type[Protocol]:

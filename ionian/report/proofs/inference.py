@@ -7,6 +7,7 @@ from pathlib import Path
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.cross_check import CrossCheck
 from ionian.model_check.infer_lemmas.inference import Inference
 from ionian.model_check.infer_lemmas.lemmas import Draft
 from ionian.model_check.infer_lemmas.unfinished import UNPROVED
@@ -18,15 +19,13 @@ from ionian.report.model_checking.cross_check import print_refutation, refuted
 from ionian.report.proofs.proof import failure_of, lemmas_by_hand, print_proof
 from ionian.report.shared.printing import print_verdict, put
 from ionian.spec import language
+from ionian.spec.language import Protocol
 
 
 def print_inference(out: Console, found: Inference, stats: bool = False) -> None:
     """Print the lemmas that were found, and what they prove."""
-    if found.cross_check is not None and found.cross_check.refutation is not None:
-        run, part = found.cross_check.refutation, provable_part(lambda: found.draft.spec)
-        print_refutation(out, run)
-        sizes = in_words(part, run.trace.origin.scope.sizes)
-        print_verdict(out, found.verdict, refuted(run, "no lemma can prove it", sizes))
+    if found.cross_check is not None:
+        print_violation(out, found.draft.spec, found.cross_check)
         return
     if found.tested:
         where = f"{counted(found.states, 'state')} of {counted(found.scopes, 'small scope')}"
@@ -38,7 +37,7 @@ def print_inference(out: Console, found: Inference, stats: bool = False) -> None
         return
     put(out, f"the search gave up: {found.stopped}", 0, style="yellow")
     if found.attempt is not None and found.obligation is not None:
-        put(out, f"open: {_what_is_open(found.obligation, found.attempt)}", 0, style="yellow")
+        put(out, f"open: {what_is_open(found.obligation, found.attempt.spec)}", 0, style="yellow")
     print_verdict(out, found.verdict, f"still open: {', '.join(found.open)}")
     put(
         out,
@@ -50,8 +49,18 @@ def print_inference(out: Console, found: Inference, stats: bool = False) -> None
         out.print(Text(advice, style="dim"), soft_wrap=True)
 
 
-def _what_is_open(found: Discharge, draft: Draft) -> str:
-    what = failure_of(provable_part(lambda: draft.spec), found.obligation)
+def print_violation(out: Console, spec: type[Protocol], found: CrossCheck) -> None:
+    """Print the run that CPython has found."""
+    assert found.refutation is not None
+    run, part = found.refutation, provable_part(lambda: spec)
+    print_refutation(out, run)
+    sizes = in_words(part, run.trace.origin.scope.sizes)
+    print_verdict(out, "violated", refuted(run, "no lemma can prove it", sizes))
+
+
+def what_is_open(found: Discharge, spec: type[Protocol]) -> str:
+    """An open obligation as a sentence."""
+    what = failure_of(provable_part(lambda: spec), found.obligation)
     return f"perhaps {what}: not decided" if found.result == "unknown" else what
 
 

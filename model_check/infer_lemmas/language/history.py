@@ -74,16 +74,16 @@ def source_of(histories: Sequence[History], writer: Writer) -> str:
     writer.functions.update(("History", "Map", "Set", "action"))
     parts = [_Source(history, writer) for history in histories]
     spec = writer.spec.ir
-    start = _extension(spec.init, writer) + "".join(part.start for part in parts)
+    start = extension_of(spec.init, writer) + "".join(part.start for part in parts)
     methods = ["".join(part.declaration for part in parts), start]
     for action in spec.actions:
         written = ir.written(action)
         if calls := [p.call for p in parts if written & ir.reads(p.history.test.vote)]:
-            methods.append(f"    @action\n{_extension(action, writer)}{''.join(calls)}")
+            methods.append(f"    @action\n{extension_of(action, writer)}{''.join(calls)}")
     return "\n".join([*methods, *(part.update for part in parts)])
 
 
-def _extension(action: ir.Action, writer: Writer) -> str:
+def extension_of(action: ir.Action, writer: Writer) -> str:
     """The beginning of a method that extends an action, or `init`."""
     typed = "".join(f", {p.name}: {writer.annotation(p)}" for p in action.parameters)
     call = f"super().{action.name}({', '.join(p.name for p in action.parameters)})"

@@ -1,7 +1,7 @@
 """Writes expressions as text of the spec language."""
 
 import itertools
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from ionian.language import ir
@@ -69,6 +69,11 @@ class Writer:
         wanted = [name] if name.isalpha() and len(name) == 1 else []
         short = next(n for n in itertools.chain(wanted, _names(type_)) if n not in self.taken)
         return replace(self, names={**self.names, name: _Text(short)}, taken=self.taken | {short})
+
+    def keeping(self, parameters: Collection[str]) -> Writer:
+        """The writer for the body of a method with these parameters."""
+        names = {name: _Text(name) for name in parameters}
+        return replace(self, names=names, taken=frozenset(parameters))
 
     def _unpacking(self, name: str, type_: TupleType) -> tuple[Writer, str]:
         """Like `binding`, with a name for each part of a tuple. Also gives the list of these."""
@@ -220,6 +225,8 @@ class Writer:
                 return _Text(f"len({self.bare_set(of)})")
             case ir.SortSize(of=sort):
                 return _Text(f"len({self.type_text(sort)})")
+            case ir.Neighbour(of=of, by=by):
+                return _Text(f"{self.write(of, _SUM)} {'+' if by > 0 else '-'} 1", _SUM)
             case ir.Extremum(operator=operator, left=left, right=right):
                 return _Text(f"{operator}({self._list((left, right))})")
             case ir.Arithmetic(left=ir.Const(value=0), operator="+", right=right):

@@ -1,0 +1,84 @@
+"""The report of `ionian prove --suggest` for an inherited proof: the text, and where it belongs."""
+
+import inspect
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.language.errors import short_path
+from ionian.model_check.infer_lemmas.repair.patch import Patch
+from ionian.model_check.infer_lemmas.repairing import Repair
+from ionian.model_check.shared.words.wording import counted
+from ionian.platforms.shell import joined
+from ionian.report.proofs.inference import print_violation, what_is_open
+from ionian.report.proofs.proof import print_proof
+from ionian.report.shared.printing import print_next, print_verdict, put
+
+_LISTED = 3
+
+
+def print_repair(out: Console, found: Repair, reference: str, stats: bool = False) -> None:
+    """Print the text to paste, the prover's verdict on it, and the next command."""
+    patch = found.patch
+    if found.cross_check is not None:
+        print_violation(out, patch.inherited.proof, found.cross_check)
+    elif found.proof is None:
+        _print_failure(out, found, reference)
+    else:
+        if _is_needed(patch):
+            _print_patch(out, patch, "This repairs the proof.")
+        else:
+            put(out, "The proof needs no further lemma.", 0)
+        print_proof(out, found.proof, stats)
+        if found.proof.verdict == "proved":
+            print_next(out, _after_success(found, _with_class(reference, patch)))
+
+
+def _is_needed(patch: Patch) -> bool:
+    return bool(patch.guesses or patch.dropped or patch.recording)
+
+
+def _print_patch(out: Console, patch: Patch, what: str) -> None:
+    file = short_path(inspect.getfile(patch.inherited.written))
+    if patch.inherited.bases:
+        put(out, f"{what} Paste it at the end of {file}:", 0)
+        text = "\n\n\n".join(filter(None, ["\n".join(patch.imports), patch.text]))
+    else:
+        put(out, f"{what} Paste it at the end of the class {patch.name} in {file},", 0)
+        put(out, "and delete any earlier member of the same name:", 0)
+        text = patch.text + "".join(f"\nIt needs: {line}" for line in patch.imports)
+    out.print()
+    out.print(Text(f"{text.rstrip()}\n"), soft_wrap=True)
+
+
+def _with_class(reference: str, patch: Patch) -> str:
+    """SPEC for the proof after pasting. A file with only a variant and its proof needs no name."""
+    file, colon, rest = reference.rpartition(".py:")
+    if not colon or not _is_needed(patch):
+        return reference
+    return f"{file}.py:{patch.name}{''.join(rest.partition('@')[1:])}"
+
+
+def _after_success(found: Repair, reference: str) -> str:
+    save = f"ionian prove {joined([reference, '--save-hints'])}"
+    if not found.unproved:
+        return f"next, so that a check can repeat the proof: {save}"
+    lines = [f"not proved: {', '.join(found.unproved)}; a check passes nevertheless"]
+    mappings = {each.name for each in found.patch.inherited.proof.ir.refinements}
+    if names := "".join(f'"{name}", ' for name in found.unproved if name in mappings).rstrip():
+        lines.append(f"next, to give up the refinement in the variant: dropped_refinements = ({names})")
+    return "\n".join(lines)
+
+
+def _print_failure(out: Console, found: Repair, reference: str) -> None:
+    if _is_needed(found.patch):
+        _print_patch(out, found.patch, "This helps in a small cluster, but is not proved.")
+    for each in found.left[:_LISTED]:
+        put(out, f"open: {what_is_open(each, found.patch.inherited.proof)}", 0, style="yellow")
+    if more := found.left[_LISTED:]:
+        put(out, f"open: {counted(len(more), 'further obligation')}", 0, style="yellow")
+    print_verdict(out, found.verdict, f"not repaired: {found.stopped}")
+    words = [_with_class(reference, found.patch)]
+    for each in found.left[:1]:
+        words += ["--action", each.obligation.action, "--property", each.obligation.lemma]
+    print_next(out, f"next, to see why the proof breaks: ionian prove {joined(words)}")

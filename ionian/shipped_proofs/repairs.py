@@ -1,0 +1,59 @@
+"""Finds the shipped proof that `prove --suggest` can repair for a spec."""
+
+import importlib
+from collections.abc import Iterator
+from contextlib import suppress
+
+from ionian.language.errors import is_shipped
+from ionian.language.unedited import is_unedited
+from ionian.model_check.infer_lemmas.repair.claims import Guess, Kind
+from ionian.model_check.infer_lemmas.repair.patch import Inherited
+from ionian.model_check.shared.loading.other_bases import extends_a_proof
+from ionian.model_check.shared.loading.specs import split_base
+from ionian.model_check.shared.running.trace import shipped_name
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.proofs import find_proof
+from ionian.shipped_proofs.inherited import with_all_lemmas
+from ionian.shipped_proofs.of_a_spec import proved_as_shipped
+from ionian.spec.language import Protocol, SpecError
+
+_WITH_SPARES = ("raft", "multi-paxos")
+
+
+def inherited_by(reference: str, candidates: type[Protocol] | None = None) -> Inherited | None:
+    """The proof of SPEC. None if it has no lemmas of a shipped proof, or they do not fit."""
+    written = find_proof(split_base(reference)[0])
+    if is_shipped(written.ir.place.file) and not extends_a_proof(written):
+        return None  # the file of a shipped spec, without its proof
+    joined, proof = with_all_lemmas(written), with_all_lemmas(find_proof(reference))
+    if not extends_a_proof(joined) or not issubclass(joined, written):
+        return None
+    parent = next(each for each in proof.__mro__ if each.__module__.startswith("ionian.proofs."))
+    spares = [*_guesses(candidates, proof, Kind.OFFERED)] if candidates else []
+    recorders = ()
+    for name in (name for name in map(shipped_name, proof.__mro__) if name in _WITH_SPARES):
+        # An edit in place may have removed what they use.
+        with suppress(SpecError, ImportError):
+            module = f"{__package__}.spare_lemmas.{name.replace('-', '_')}"
+            known = importlib.import_module(module)
+            spares += _guesses(known.Spares, proof, Kind.SPARE)
+            recorders = known.RECORDERS
+    properties = {each.name for each in proof.ir.safety_properties if not each.topic}
+    return Inherited(
+        written=written,
+        bases=() if joined is written else joined.__bases__,
+        proof=proof,
+        parent=parent if is_unedited(parent.ir.place.file) else None,
+        required=frozenset(properties & proved_as_shipped(proof)),
+        spares=tuple(spares),
+        recorders=recorders,
+    )
+
+
+def _guesses(source: type[Protocol], proof: type[Protocol], kind: Kind) -> Iterator[Guess]:
+    """The further invariants of a class, as far as the proof has their variables."""
+    variables = {variable.name for variable in proof.ir.variables}
+    for each in source.ir.of_kind("invariant"):
+        guess = Guess(each.name, body=each.body, doc=summary_of(each.doc), kind=kind)
+        if not hasattr(proof, each.name) and guess.reads <= variables:
+            yield guess

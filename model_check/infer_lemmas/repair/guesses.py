@@ -1,0 +1,275 @@
+"""Guesses lemmas about the variables that an edit has added, and the guards that it has removed."""
+
+import itertools
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import compare
+from ionian.language.types import OptionType, RecordType, SetType, SortType, is_ordered
+from ionian.model_check.infer_lemmas.language.formulas import joined, quantified, rewritten, split
+from ionian.model_check.infer_lemmas.repair.atoms import Atom, Vocabulary, comparisons
+from ionian.model_check.infer_lemmas.repair.claims import Claim, Guess, Kind
+from ionian.model_check.infer_lemmas.repair.effects import Write, writes_of
+from ionian.model_check.infer_lemmas.repair.expressions import (
+    distinct_choices,
+    for_all,
+    free,
+    has_loop,
+    instantiated,
+    needed,
+    new_binder,
+    renamed,
+)
+from ionian.model_check.infer_lemmas.repair.subjects import Subject, Term, subjects_of
+from ionian.model_check.infer_lemmas.repair.wording import worded
+
+_MAX_PREMISES = 2
+
+
+class Guesser:
+    """The guesses for one spec. `parent` is the spec before the edit, as far as that is known."""
+
+    def __init__(
+        self, spec: ir.ProtocolIR, parent: ir.ProtocolIR, new: Collection[str], lemmas: list[Claim]
+    ) -> None:
+        self.spec, self.new, self._parent, self._lemmas = spec, set(new), parent, lemmas
+        self.writes = {action.name: writes_of(action) for action in spec.actions}
+        added = (each for variable in new for each in subjects_of(spec.variable(variable)))
+        self._subjects = [each for subject in added for each in self._widened(subject)]
+        sets = (each for each in spec.variables if isinstance(each.value_type, SetType))
+        self._of_sets = [each for variable in sets for each in subjects_of(variable)]
+
+    def simple(self, actions: Collection[str]) -> Iterator[Guess]:
+        """The first guesses, if these actions break the proof."""
+        for subject in self._subjects:
+            yield from self._facts(subject)
+            yield from self._analogies(subject)
+        for subject in self._of_sets:
+            yield from (g for g in self._facts(subject) if g.reads & self.new)
+        yield from self._for_copies()
+        for name in actions:
+            yield from self._lost_guards(name)
+
+    def conditional(self) -> Iterator[Guess]:
+        """The facts again, each under one guard of the actions that use its variable."""
+        for subject in self._subjects:
+            for condition in self._conditions(subject):
+                yield from self._facts(subject.where(condition))
+
+    def with_partners(self, variables: Collection[str]) -> Iterator[Guess]:
+        """Claims about a subject, and the members of one of these sets that concern it."""
+        partners = [each for each in self._of_sets if each.variable in variables]
+        for subject, other in itertools.product(self._subjects, partners):
+            binders, values = renamed(other.binders, {})
+            partner = Subject(other.variable, binders, instantiated(other.value, values))
+            theirs = [each for each in partner.terms if isinstance(each.expr.type, SortType)]
+            words = Vocabulary(self.spec, subject, self.new)
+            both = replace(subject, binders=(*subject.binders, *binders))
+            for condition in other.conditions:
+                both = both.where(instantiated(condition, values))
+            for links in itertools.product(*(_links(term, subject) for term in theirs)):
+                premises = tuple(link for link in links if link)
+                loose = (t for t, x in zip(theirs, links, strict=True) if not x or x.operator == "<")
+                for each in comparisons(loose, [*words.own, *words.new]) if premises else ():
+                    body = _closed(both, Atom((*premises, *each.premises), each.claim))
+                    yield worded(body, other.variable, Kind.GUARD, [_membership(subject)])
+
+    def _widened(self, subject: Subject) -> Iterator[Subject]:
+        """The subject, also for each element of a sort that another new map needs as a key."""
+        yield subject
+        types = {term.expr.type for term in subject.terms}
+        for keys in dict.fromkeys(v.keys for v in self.spec.variables if v.name in self.new):
+            if keys[1:] and len(lacking := set(keys) - types) == 1:
+                yield replace(subject, binders=(*subject.binders, new_binder(*lacking)))
+
+    def _facts(self, subject: Subject) -> Iterator[Guess]:
+        atoms = Vocabulary(self.spec, subject, self.new).atoms()
+        writes = (write for writes in self.writes.values() for write in writes)
+        traced = (each for write in writes for each in origins(subject, write))
+        for each in itertools.chain(atoms, traced):
+            body = _closed(subject, each)
+            if subject.variable in ir.reads(body):
+                shown = [c for c in subject.conditions if subject.variable not in ir.reads(c)]
+                yield worded(body, subject.variable, Kind.FACT, shown)
+
+    def _conditions(self, subject: Subject) -> list[ir.Expr]:
+        found = []
+        for action in self.spec.actions:
+            if subject.variable in ir.reads(action):
+                guards = {guard: None for write in self.writes[action.name] for guard in write.guards}
+                light = (guard for guard in guards if ir.reads(guard) and not has_loop(guard))
+                found += [each for guard in light for each in _over(guard, subject.terms)]
+        return list(dict.fromkeys(found))
+
+    def _analogies(self, subject: Subject) -> Iterator[Guess]:
+        """What a lemma says of the members of a set, said of the subject."""
+        words = Vocabulary(self.spec, subject, self.new)
+        for lemma in self._lemmas:
+            for part in conjuncts(lemma):
+                for body in _for_other_members(part, subject, words):
+                    yield _analogy(lemma, body, subject.variable)
+
+    def _for_copies(self) -> Iterator[Guess]:
+        """What a lemma says of a variable, said of a new one to or from which a step copies it."""
+        writes = (write for writes in self.writes.values() for write in writes)
+        flows = {(w.variable, name) for w in writes for name in ir.reads(w.value)}
+        for old, new in sorted(flows | {(b, a) for a, b in flows}):
+            if new in self.new and self.spec.variable(old).type == self.spec.variable(new).type:
+                for lemma in (each for each in self._lemmas if old in each.reads):
+                    for part in conjuncts(lemma):
+                        yield _analogy(lemma, _reading(part, old, new), new)
+
+    def _lost_guards(self, name: str) -> Iterator[Guess]:
+        """That a few guards of a write imply one that such a write has had, or has elsewhere."""
+        earlier = [write for action in self._parent.actions for write in writes_of(action)]
+        for write in self.writes.get(name, ()):
+            if write.variable in self.new or isinstance(write.value, ir.Const):
+                continue
+            terms = [part for each in write.binders for part in Term(each.as_name).parts()]
+            guards = (g for each in earlier if each.variable == write.variable for g in each.guards)
+            lost = dict.fromkeys(each for guard in guards for each in _over(guard, terms))
+            # A premise with a loop makes the circuit large, and is rarely needed.
+            light = [g for g in write.guards if ir.reads(g) & self.new or not has_loop(g)]
+            counts = sorted({*range(1, _MAX_PREMISES + 1), len(light)})
+            for premises in (c for count in counts for c in itertools.combinations(light, count)):
+                for guard in (each for each in lost if each not in write.guards):
+                    body = for_all(write.binders, premises, guard)
+                    yield worded(body, name, Kind.GUARD, premises[-1:])
+
+
+def conjuncts(lemma: Claim) -> list[ir.Expr]:
+    """Each claim of a lemma by itself, with the lemma's loops."""
+    whole = instantiated(lemma.body, {})
+    if isinstance(whole, ir.Quantifier) and whole.operator == "all":
+        return [replace(whole, body=part) for part in split("and", whole.body)]
+    return split("and", whole)
+
+
+def origins(subject: Subject, write: Write) -> Iterator[Atom]:
+    """What was true when a write gave the subject its value, as a claim about the subject."""
+    if write.variable != subject.variable or write.value.type != subject.value.type:
+        return
+    keys = zip(write.keys, (each.as_name for each in subject.binders), strict=False)
+    pairs = [*keys, *_matched(write.value, subject.value)]
+    pairs = [(old, new) for old, new in pairs if not isinstance(old, ir.Const)]
+    links = [compare(new, "==", _moved(old, [p for p in pairs if p[1] != new])) for old, new in pairs]
+    guards = [_moved(guard, pairs) for guard in write.guards]
+    known = {each.name for each in subject.binders}
+    facts = [each for each in (*links, *guards) if free(each) <= known]
+    # For what the subject does not determine, such as the message that was received: there is one.
+    rest = [each for each in write.binders if all(each.as_name != old for old, _ in pairs)]
+    fixed = [each for each in (*write.guards, *links) if each not in facts]
+    fixed = [_moved(each, [p for p in pairs if isinstance(p[0], ir.Name)]) for each in fixed]
+    plain = [each for each in fixed if not ir.reads(each) - {subject.variable}]
+    for more in ([], *([each] for each in guards if each not in facts and ir.reads(each))):
+        claim = joined("and", [*plain, *more]) if plain or more else None
+        if claim and (loops := needed(_moved(tuple(rest), pairs), claim)):
+            facts.append(quantified("any", loops, claim))
+    for fact in facts:
+        nodes = ir.walk(fact, into_helpers=False)
+        yield Atom(tuple(g for t in subject.terms if t.given and t.expr in nodes for g in t.given), fact)
+
+
+def _matched(old: ir.Expr, new: ir.Expr) -> Iterator[tuple[ir.Expr, ir.Expr]]:
+    """The parts of a written value, each with the part of the subject that it becomes."""
+    match old:
+        case ir.RecordExpr(type=RecordType(fields=fields)):
+            for value, (name, type_) in zip(old.fields, fields, strict=True):
+                yield from _matched(value, ir.Field(type=type_, record=new, name=name))
+        case ir.Some(value=value):
+            yield from _matched(value, ir.Unwrap(type=value.type, option=new))
+        case ir.Extremum(left=left, right=right):
+            yield from ((left, new), (right, new))
+        case _:
+            yield old, new
+
+
+def _moved[T](node: T, pairs: Sequence[tuple[ir.Expr, ir.Expr]]) -> T:
+    return rewritten(node, lambda expr: next((new for old, new in pairs if old == expr), None))
+
+
+def _closed(subject: Subject, claim: Atom) -> ir.Expr:
+    return for_all(subject.binders, (*subject.conditions, *claim.premises), claim.claim)
+
+
+def _membership(subject: Subject) -> ir.Expr:
+    """Only for the docstring."""
+    return ir.Read(type=subject.value.type, variable=subject.variable)
+
+
+def _over(guard: ir.Expr, terms: Sequence[Term]) -> Iterator[ir.Expr]:
+    """A guard of another context, with some terms for its names or for their fields."""
+    names = free(guard)
+    nodes = reversed(ir.walk(guard, into_helpers=False))
+    wanted = list(dict.fromkeys(n for n in nodes if isinstance(n, ir.Name) and n.name in names))
+    usable = [term.expr for term in terms if not term.given and not term.needs]
+    for choice in distinct_choices([e for e in usable if e.type == n.type] for n in wanted):
+        yield _moved(guard, list(zip(wanted, choice, strict=True)))
+
+
+def _links(term: Term, subject: Subject) -> list[ir.Compare | None]:
+    """The ways in which a partner's field may be tied to the subject."""
+    signs = ("==", "<") if is_ordered(term.expr.type) else ("==",)
+    own = (t.expr for t in subject.terms if t.expr.type == term.expr.type and not t.given)
+    return [None, *(compare(term.expr, s, each) for each in own for s in signs if not term.given)]
+
+
+def _for_other_members(lemma: ir.Expr, subject: Subject, words: Vocabulary) -> Iterator[ir.Expr]:
+    """A lemma in which records made of the subject replace those of one loop, or of two alike."""
+    if not isinstance(lemma, ir.Quantifier) or lemma.operator != "all":
+        return
+    loops = [each for each in lemma.binders if isinstance(each.type, RecordType)]
+    twins = (pair for pair in itertools.combinations(loops, 2) if pair[0].domain == pair[1].domain)
+    for replaced in (*((each,) for each in loops), *twins):
+        for source, record in _records(lemma, replaced, subject, words):
+            binders, premises = list[ir.Binder](), list[ir.Expr]()
+            values: dict[str, ir.Expr] = {}
+            for each in lemma.binders:
+                if each in replaced:
+                    more, inner = renamed(source.binders, {})
+                    values[each.name] = instantiated(record, inner)
+                    premises += [instantiated(c, inner) for c in source.conditions]
+                else:
+                    more, _ = renamed([replace(each, filters=())], values)
+                    values[each.name] = more[0].as_name
+                binders += more
+                premises += [instantiated(condition, values) for condition in each.filters]
+            yield for_all(binders, premises, instantiated(lemma.body, values))
+
+
+def _records(
+    lemma: ir.Expr, loops: Sequence[ir.Binder], subject: Subject, words: Vocabulary
+) -> Iterator[tuple[Subject, ir.Expr]]:
+    """Records with the fields that a lemma reads. One that nothing fits may have any value."""
+    type_, names = loops[0].type, [each.as_name for each in loops]
+    assert isinstance(type_, RecordType)
+    nodes = ir.walk(lemma, into_helpers=False)
+    used = {node.name for node in nodes if isinstance(node, ir.Field) and node.record in names}
+    lacking = [new_binder(t) for name, t in type_.fields if name in used and not words.fitting(t)]
+    if lacking[1:] or any(not isinstance(each.type, SortType) for each in lacking):
+        return
+    options = (
+        (words.fitting(t) or [Term(lacking[0].as_name)])
+        if name in used
+        else [Term(ir.Name(type=t, name=f"unused {name}"))]
+        for name, t in type_.fields
+    )
+    for choice in distinct_choices(options):
+        given = (each for term in choice for each in (*term.given, *term.needs))
+        binders, conditions = (*subject.binders, *lacking), (*subject.conditions, *given)
+        record = ir.RecordExpr(type=type_, fields=tuple(term.expr for term in choice))
+        yield replace(subject, binders=binders, conditions=conditions), record
+
+
+def _reading(node: ir.Expr, old: str, new: str) -> ir.Expr:
+    def change(expr: ir.Expr) -> ir.Expr | None:
+        is_old = isinstance(expr, ir.Read) and expr.variable == old
+        return replace(expr, variable=new) if isinstance(expr, ir.Read) and is_old else None
+
+    return rewritten(node, change)
+
+
+def _analogy(lemma: Claim, body: ir.Expr, variable: str) -> Guess:
+    doc = f"`{lemma.name}` also applies to `{variable}`."
+    return Guess(f"{lemma.name}_for_{variable}", body=body, doc=doc, kind=Kind.ANALOGY)

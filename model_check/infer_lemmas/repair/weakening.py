@@ -1,0 +1,56 @@
+"""The weaker forms of an inherited lemma that nothing saves."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ionian.language import ir
+from ionian.language.scope_bounds.inlining import with_parts
+from ionian.model_check.infer_lemmas.language.formulas import joined, rewritten
+from ionian.model_check.infer_lemmas.repair.atoms import Vocabulary
+from ionian.model_check.infer_lemmas.repair.claims import Claim, Guess, Kind
+from ionian.model_check.infer_lemmas.repair.guesses import Guesser, conjuncts, origins
+from ionian.model_check.infer_lemmas.repair.subjects import Subject
+from ionian.model_check.infer_lemmas.repair.wording import phrase
+
+
+def weaker_forms(lemma: Claim, guesser: Guesser) -> Iterator[Guess]:
+    """Each of its claims alone, with `<=` for `<`, with other quorums, or with an exception."""
+
+    def form(body: ir.Expr, how: str, kind: Kind = Kind.WEAKER) -> Guess:
+        return Guess(lemma.name, body=body, is_theorem=lemma.is_theorem, doc=how, kind=kind)
+
+    for part in conjuncts(lemma):
+        yield form(part, f"only that {phrase(part)}")
+        for node in ir.walk(part, into_helpers=False):
+            if isinstance(node, ir.Compare) and node.operator in ("<", ">"):
+                relaxed = replace(node, operator=f"{node.operator}=")
+                yield form(_with(part, node, relaxed), f"with `{relaxed.operator}`")
+        for kind in guesser.spec.quorum_kinds:
+            yield form(_with_quorums(part, kind.cls), f"for quorums of `{kind.name}`")
+        if isinstance(part, ir.Quantifier) and part.operator == "all":
+            for excuse in _excuses(part, guesser):
+                body = replace(part, body=joined("or", [part.body, excuse]))
+                yield form(body, f"unless {phrase(excuse)}", Kind.EXCUSE)
+
+
+def _excuses(lemma: ir.Quantifier, guesser: Guesser) -> Iterator[ir.Expr]:
+    """Simple claims about the lemma's variables, and the guards under which a set gets members."""
+    whole = Subject("", lemma.binders, lemma.binders[0].as_name)
+    atoms = list(Vocabulary(guesser.spec, whole, guesser.new).atoms())
+    for loop in lemma.binders:
+        if isinstance(loop.domain, ir.SetDomain) and isinstance(loop.domain.set, ir.Read):
+            member = Subject(loop.domain.set.variable, (loop,), loop.as_name)
+            writes = (write for writes in guesser.writes.values() for write in writes)
+            atoms += [each for write in writes if not write.keys for each in origins(member, write)]
+    return (joined("and", [*each.premises, each.claim]) for each in atoms)
+
+
+def _with(whole: ir.Expr, old: ir.Expr, new: ir.Expr) -> ir.Expr:
+    return rewritten(whole, lambda expr: new if expr is old else None)
+
+
+def _with_quorums[T](node: T, kind: type) -> T:
+    changed = with_parts(node, lambda part: _with_quorums(part, kind))
+    if isinstance(changed, ir.IsQuorum | ir.QuorumDomain):
+        return replace(changed, kind=kind)
+    return changed

@@ -1,0 +1,230 @@
+"""Repairs an inherited proof: the search proposes a text, and the ordinary prover checks it."""
+
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import partial
+
+from ionian.language import ir
+from ionian.model_check.cross_check import CrossCheck
+from ionian.model_check.infer_lemmas.refuting import refute
+from ionian.model_check.infer_lemmas.repair.patch import Inherited, Patch
+from ionian.model_check.infer_lemmas.repair.search import Choice, Search
+from ionian.model_check.infer_lemmas.repair.suspects import settled_obligations
+from ionian.model_check.prove.counterexamples.finite_models import sizes_of_clusters
+from ionian.model_check.prove.for_a_check import TIMEOUT, task_for
+from ionian.model_check.prove.hints.proof_hints import read_hints
+from ionian.model_check.prove.preparation.optional_parts import provable_part
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.preparation.untranslatable import refuse_untranslatable
+from ionian.model_check.prove.proof import search_small_scopes
+from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
+from ionian.model_check.prove.proof_obligations.selection import Selection
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.solving.cache import Caching
+from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS, first_open
+from ionian.model_check.prove.solving.prover import Discharge, Limits
+from ionian.model_check.shared.verdicts.same_spec import check_same_spec
+from ionian.platforms.deadline import TimeIsUpError, deadline
+from ionian.platforms.engine_lock import exclusive
+from ionian.spec.language import Protocol, Scope, SpecError
+
+MAX_CHOICES = 3
+"""This many choices of lemmas get the effort of a check. The best then gets that of `prove`."""
+_ELEMENTS = 3
+"""Of nodes and of each ordered sort. With two, too many wrong guesses would be inductive."""
+
+
+@dataclass(frozen=True)
+class Repair:
+    """The result of a repair.
+
+    Attributes:
+        patch: The text to paste. Without a proof: the lemmas that have helped in the small cluster.
+        proof: The prover's result for that text, if no required property is left open.
+        unproved: The added invariants and the refinements that this proof leaves out.
+        left: Without a proof, the obligations that stay open.
+        stopped: Without a proof, why the search has ended.
+        is_cut_short: Whether that is because of the time limit or Ctrl-C.
+        cross_check: CPython's search for a violation, if it has found one.
+    """
+
+    patch: Patch
+    proof: Proof | None = None
+    unproved: tuple[str, ...] = ()
+    left: tuple[Discharge, ...] = ()
+    stopped: str = ""
+    is_cut_short: bool = False
+    cross_check: CrossCheck | None = None
+
+    @property
+    def verdict(self) -> str:
+        """`proved`, `not_proved`, `violated` or `inconclusive`, as for a `Proof`."""
+        if self.proof is None:
+            return "not_proved" if self.cross_check is None else "violated"
+        is_partial = self.unproved and self.proof.verdict == "proved"
+        return "not_proved" if is_partial else self.proof.verdict
+
+
+@exclusive
+def repair(
+    spec: type[Protocol],
+    inherited: Inherited,
+    *,
+    max_seconds: float,
+    limits: Limits = Limits(),
+    caching: Caching = Caching.OFF,
+    progress: Callable[[str], None] = lambda _: None,
+) -> Repair:
+    """Search for the text with which the prover proves a spec again.
+
+    It ends after `max_seconds`, or at Ctrl-C. Raises SpecError if the prover cannot take the spec.
+    """
+    part = provable_part(lambda: inherited.proof)
+    check_provable(part)
+    refuse_untranslatable(part)
+    work = _Work(spec, inherited, limits, caching, progress)
+    try:
+        with deadline(max_seconds):
+            found = work.run()
+            if found.proof is None:
+                progress("looking for a violation")
+                with suppress(SpecError):  # an open obligation reports an undefined expression
+                    return replace(found, cross_check=refute(spec, (), limits.seed))
+            return found
+    except TimeIsUpError:
+        reason = "the time is up; allow more with --max-time"
+    except KeyboardInterrupt:
+        reason = "interrupted"
+    return replace(work.failure(reason), is_cut_short=True)
+
+
+class _Work:
+    """One repair, with what it has found so far."""
+
+    def __init__(
+        self,
+        spec: type[Protocol],
+        inherited: Inherited,
+        limits: Limits,
+        caching: Caching,
+        show: Callable[[str], None],
+    ) -> None:
+        self._spec, self._limits, self._caching, self._show = spec, limits, caching, show
+        self._base = Patch(inherited)
+        self._search: Search | None = None
+        self._settled: dict[Obligation, set[str]] = {}
+        self._failed: list[tuple[Patch, Proof]] = []
+
+    def run(self) -> Repair:
+        """Choose lemmas until the prover accepts them."""
+        search = self._begin()
+        brief = replace(self._limits, timeout=min(TIMEOUT, self._limits.timeout))
+        while len(self._failed) < MAX_CHOICES and not (choice := search.run()).stuck:
+            patch = self._patch(choice)
+            if any(patch.body == earlier.body for earlier, _ in self._failed):
+                break
+            proof = self._proof(patch, brief)
+            if not proof.open:
+                return self._success(patch, proof)
+            failure = proof.open[0]
+            if search.can_do_without(failure.obligation.lemma):
+                search.give_up([failure.obligation.lemma])
+                continue
+            self._failed.append((patch, proof))
+            if failure.counterexample is not None:  # the cluster was too small to show it
+                search = self._searching(self._base, failure.counterexample.sizes)
+            else:
+                blamed = [each for each in choice.guesses if each.name == failure.obligation.lemma]
+                search.avoid(blamed or choice.guesses)
+        if undecided := [each for each in self._failed if each[1].open[0].result != "sat"]:
+            patch, _ = min(undecided, key=lambda each: len(each[1].open))
+            if not (proof := self._proof(patch, self._limits)).open:
+                return self._success(patch, proof)
+            self._failed = [(patch, proof)]
+            return self.failure("the lemmas fit the small cluster, but Z3 does not finish")
+        return self.failure("no guess excludes a counterexample to induction")
+
+    def failure(self, reason: str) -> Repair:
+        """The attempt that has come closest."""
+        if self._failed:
+            patch, proof = min(self._failed, key=lambda each: len(each[1].open))
+            return Repair(patch, left=tuple(proof.open[:1]), stopped=reason)
+        choice = self._search.closest if self._search else Choice()
+        left = tuple(Discharge(goal.obligation, "sat") for goal in choice.stuck)
+        return Repair(self._patch(choice), left=left, stopped=reason)
+
+    def _begin(self) -> Search:
+        """The search in the first cluster, with more history if that leaves fewer goals open."""
+        plain = self._searching(self._base)
+        settled = self._settled
+        recording = replace(self._base, recording={goal.action for goal in plain.open})
+        if recording.body != self._base.body:
+            if len((other := self._searching(recording)).open) < len(plain.open):
+                self._base = recording
+                return other
+            self._search, self._settled = plain, settled
+        return plain
+
+    def _searching(self, base: Patch, sizes: dict[str, int] | None = None) -> Search:
+        inherited = base.inherited
+        proof = provable_part(base.load if base.recording else lambda: inherited.proof)
+        parent = inherited.parent and provable_part(lambda: inherited.parent).ir
+        if sizes is None:
+            hints = read_hints(proof)
+            self._settled = settled_obligations(proof, parent, hints, self._caching, self._show)
+        cluster = proof(Scope(**(sizes or _first_sizes(proof))))
+        self._search = Search(inherited, cluster, self._settled, self._show)
+        return self._search
+
+    def _patch(self, choice: Choice) -> Patch:
+        return replace(self._base, guesses=choice.guesses, given_up=choice.given_up)
+
+    def _proof(self, patch: Patch, limits: Limits) -> Proof:
+        """The ordinary proof of the text, up to its first open obligation, which comes first."""
+        began, whole = time.perf_counter(), patch.load()
+        check_same_spec(self._spec.ir, whole.ir)
+        proof = provable_part(lambda: whole)
+        check_provable(proof)
+        unproved = frozenset(_unproved(patch))
+        task = task_for(lambda: proof, (), limits.memory, self._caching)
+        task = replace(task, limits=limits, excluded=unproved)
+        wanted = [each for each in obligations_of(proof) if each.lemma not in unproved]
+        done: dict[Obligation, Discharge] = {}
+
+        def poll() -> None:
+            self._show(f"proving the lemmas for any size: {len(done)} of {len(wanted)} obligations")
+
+        doubtful = [each for each in wanted if each not in self._settled]
+        attempt = partial(first_open, task, jobs=IN_THIS_PROCESS, discharged=done, poll=poll)
+        failure = attempt(doubtful) or attempt([each for each in wanted if each not in done])
+        outcomes = [done.get(each) or Discharge(each, "not tried") for each in wanted]
+        if failure is not None:
+            outcomes = [failure, *(o for o in outcomes if o.obligation != failure.obligation)]
+        stated = [p.name for p in proof.ir.safety_properties if not p.topic]
+        selection = Selection(tuple(n for n in stated if n not in unproved) if unproved else ())
+        seconds = time.perf_counter() - began
+        return Proof(proof, tuple(outcomes), selection, frozenset(), limits, seconds)
+
+    def _success(self, patch: Patch, proof: Proof) -> Repair:
+        self._show("cross-checking the proof")
+        names = {outcome.obligation.lemma for outcome in proof.outcomes}
+        searched = search_small_scopes(proof.protocol, names, (), self._limits.seed)
+        return Repair(patch, replace(proof, cross_check=searched), _unproved(patch))
+
+
+def _unproved(patch: Patch) -> tuple[str, ...]:
+    lemmas = {each.name for each in patch.inherited.proof.ir.properties if each.topic}
+    return tuple(name for name in patch.given_up if name not in lemmas)
+
+
+def _first_sizes(proof: type[Protocol]) -> dict[str, int]:
+    """Three nodes, with all switches on. Only the default scope tells kinds of quorum apart."""
+    sizes, voters = sizes_of_clusters(proof)[0], ir.sorts_with_quorums(proof.ir)
+    for name, sort in proof.sort_names().items():
+        if sort.ordered or sort.name in voters:
+            sizes[name] = max(sizes[name], _ELEMENTS - sort.cls.beyond)
+    if proof.ir.quorum_kinds and proof.default_scope:
+        sizes |= proof.default_scope.sizes
+    return sizes | {name: 1 for name, _ in proof.ir.switches}
