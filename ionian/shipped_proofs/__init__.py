@@ -4,6 +4,7 @@
 - `named.py`: resolves the names that users give to `--property` and `--without`.
 - `inherited.py`: gives the lemmas to a subclass of a shipped spec.
 - `weaker_lemmas.py`: adds weaker forms of some lemmas to the proof of an edited spec.
+- `repairs.py`, `spare_lemmas/`: what `prove --suggest` needs to repair an inherited proof.
 - `of_a_spec.py`: whether a spec has a proof, and in which class.
 - `conditions.py`: proves the conditions of `--invariant` with the lemmas.
 - `proof_names.py`: lets the conditions of `check` use the helpers and history of the proof.

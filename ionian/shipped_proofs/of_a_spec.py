@@ -9,7 +9,7 @@ from ionian.language.errors import is_shipped
 from ionian.model_check.shared.loading.specs import proof_beside
 from ionian.model_check.shared.running.trace import shipped_name
 from ionian.model_check.shared.verdicts.same_spec import is_proof_of
-from ionian.proofs import HOMES, SHIPPED
+from ionian.proofs import HOMES, SHIPPED, module_of
 from ionian.spec.language import Protocol, SpecError
 
 
@@ -41,6 +41,11 @@ def has_proof(spec: type[Protocol]) -> bool:
 def has_lemmas(spec: type[Protocol]) -> bool:
     """Whether a class, or one of its bases, states a lemma."""
     return any(claim.topic for claim in spec.ir.properties)
+
+
+def extends_shipped_proof(spec: type[Protocol]) -> bool:
+    """Whether a class has all of a shipped proof. One of a chapter has only a part."""
+    return not {base.__module__ for base in spec.__mro__}.isdisjoint(map(module_of, SHIPPED))
 
 
 def shipped_original(spec: type[Protocol]) -> str:

@@ -3,18 +3,18 @@
 import importlib
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import replace
 
-from ionian.language.errors import is_shipped
 from ionian.language.unedited import is_unedited
 from ionian.model_check.infer_lemmas.repair.claims import Guess, Kind
 from ionian.model_check.infer_lemmas.repair.patch import Inherited
-from ionian.model_check.shared.loading.other_bases import extends_a_proof
 from ionian.model_check.shared.loading.specs import split_base
 from ionian.model_check.shared.running.trace import shipped_name
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.proofs import find_proof
 from ionian.shipped_proofs.inherited import with_all_lemmas
-from ionian.shipped_proofs.of_a_spec import proved_as_shipped
+from ionian.shipped_proofs.of_a_spec import extends_shipped_proof, proved_as_shipped
+from ionian.shipped_proofs.weaker_lemmas import weaker_forms_for
 from ionian.spec.language import Protocol, SpecError
 
 _WITH_SPARES = ("raft", "multi-paxos")
@@ -23,10 +23,10 @@ _WITH_SPARES = ("raft", "multi-paxos")
 def inherited_by(reference: str, candidates: type[Protocol] | None = None) -> Inherited | None:
     """The proof of SPEC. None if it has no lemmas of a shipped proof, or they do not fit."""
     written = find_proof(split_base(reference)[0])
-    if is_shipped(written.ir.place.file) and not extends_a_proof(written):
+    if shipped_name(written):
         return None  # the file of a shipped spec, without its proof
     joined, proof = with_all_lemmas(written), with_all_lemmas(find_proof(reference))
-    if not extends_a_proof(joined) or not issubclass(joined, written):
+    if not extends_shipped_proof(joined) or not issubclass(joined, written):
         return None
     parent = next(each for each in proof.__mro__ if each.__module__.startswith("ionian.proofs."))
     spares = [*_guesses(candidates, proof, Kind.OFFERED)] if candidates else []
@@ -38,6 +38,9 @@ def inherited_by(reference: str, candidates: type[Protocol] | None = None) -> In
             known = importlib.import_module(module)
             spares += _guesses(known.Spares, proof, Kind.SPARE)
             recorders = known.RECORDERS
+    if forms := weaker_forms_for(proof):
+        for guess in _guesses(forms.proof, proof, Kind.WEAKER):
+            spares.append(replace(guess, name=forms.implied_by[guess.name]))
     properties = {each.name for each in proof.ir.safety_properties if not each.topic}
     return Inherited(
         written=written,

@@ -185,11 +185,6 @@ class Answer:
             self._true.add(x if holds else -x)
         return literal in self._true
 
-    def assigned(self, literal: Literal) -> bool:
-        """Like `value`, but quicker for a large gate that the solver has seen."""
-        found = None if abs(literal) == TRUE else self._model[z3.Bool(abs(literal))]
-        return self.value(literal) if found is None else z3.is_true(found) == (literal > 0)
-
 
 class Solver:
     """Z3's incremental SAT solver over a circuit.

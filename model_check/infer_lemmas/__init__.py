@@ -1,5 +1,8 @@
 """Finds the lemmas of a proof: `prove --suggest`.
 
+A spec that inherits a shipped proof first gets a repair of that proof (`repair/`). What follows is
+the search for a whole new proof.
+
 If the user offers guesses, or the spec's sets are too large for the search, it first chooses
 among the guesses and simple templates. If that gives no proof, the guesses join the search.
 
@@ -23,6 +26,7 @@ a proof, but cannot produce a false one. Seeds and orders are fixed, and only th
 on the clock.
 
 - `inference.py`: `infer` and its result.
+- `repairing.py`, `repair/`: `repair` and its result, and its search.
 - `plans.py`, `stages.py`: what each stage searches, and how it gets to a proof.
 - `unfinished.py`: the best lemmas of a search that has failed.
 - `confirming.py`: checks the lemmas with the prover.

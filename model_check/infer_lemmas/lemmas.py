@@ -43,7 +43,7 @@ class Lemma:
         """The method, indented for the body of a class."""
         names = ", ".join(f'"{name}"' for name in self.uses) + "," * (len(self.uses) == 1)
         uses = f", uses=({names})" if self.uses else ""
-        mark = statement(f'@lemma("{self.topic}"{uses})', depth=1)
+        mark = statement(f'@lemma("{self.topic}"{uses})' if self.topic else "@lemma", depth=1)
         returned = statement(f"return {self.text}", depth=2)
         doc = f'        """{self.doc}"""\n' if self.doc else ""
         return f"{mark}    def {self.name}(self) -> bool:\n{doc}{returned}"

@@ -9,12 +9,10 @@ from ionian.cli.main import run
 from tests.docs.pages import DOCS, assert_shown, transcripts
 
 PAGE = (DOCS / "how-to/write-a-variant.md").read_text(encoding="utf-8")
-PROMISED, FLEXIBLE = re.findall(r"```python\n(.*?)```", PAGE, flags=re.DOTALL)
+PROMISED, REMEMBERS, FLEXIBLE = re.findall(r"```python\n(.*?)```", PAGE, flags=re.DOTALL)
 EXAMPLE = (DOCS.parent / "examples/variants/flexible_paxos.py").read_text(encoding="utf-8")
 SESSIONS = [
-    pytest.param(
-        command, shown, id=command, marks=pytest.mark.long if "prove pro" in command else ()
-    )
+    pytest.param(command, shown, id=command)
     for command, shown in transcripts("how-to/write-a-variant.md")
 ]
 
@@ -27,7 +25,8 @@ def test_the_page_quotes_the_example():
 @pytest.mark.parametrize(("command", "shown"), SESSIONS)
 def test_a_command_prints_what_is_shown(command, shown, tmp_path, monkeypatch, capsys):
     (tmp_path / "promised.py").write_text(PROMISED)
-    monkeypatch.chdir(tmp_path if "promised" in command else DOCS.parent)
+    (tmp_path / "remembers.py").write_text(REMEMBERS)
+    monkeypatch.chdir(DOCS.parent if "examples/" in command else tmp_path)
     assert run([*command.split(), "--workers", "1"]) == ("VIOLATED" in shown)
     assert_shown(shown, capsys.readouterr().out)
 

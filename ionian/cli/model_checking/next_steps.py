@@ -22,7 +22,7 @@ from ionian.proofs import SHIPPED
 from ionian.report.model_checking.search_progress import expectation
 from ionian.report.shared.printing import next_why
 from ionian.report.shared.property_names import in_order
-from ionian.shipped_proofs.of_a_spec import proof_in_file
+from ionian.shipped_proofs.of_a_spec import proof_in_file, shipped_original
 
 _OVER_SETS = (Method.DIAGRAMS, Method.BOXES, Method.ROUNDS)
 _WORTH_SAVING = 100_000
@@ -33,7 +33,7 @@ def after_a_check(found: CheckResult) -> str:
     """The next useful commands or options."""
     if found.trace is not None:
         return ""
-    to_prove = _to_see_why_it_breaks(found) if found.is_about_its_proof else ""
+    to_prove = _after_an_open_proof(found) if found.is_about_its_proof else ""
     if stopped := _stopped_search(found):
         to_finish = _after_a_limit(stopped[0], found.request.settings["save"])
         return "\n".join(filter(None, [to_finish, to_prove]))
@@ -99,13 +99,14 @@ def _after_several_scopes(found: CheckResult) -> str:
     )
     if proof is None:
         return "\n".join([thorough, next_proof(found.origin)]).strip()
-    return "\n".join([_to_see_why_it_breaks(found), thorough]).strip()
+    return "\n".join([_after_an_open_proof(found), thorough]).strip()
 
 
-def _to_see_why_it_breaks(found: CheckResult) -> str:
+def _after_an_open_proof(found: CheckResult) -> str:
     """Empty after a refusal, which the report already explains.
 
-    The command selects the obligation that the report names. A whole proof may explain another.
+    A lost inherited proof may be repaired. Otherwise, the command selects the obligation that the
+    report names. A whole proof may explain another.
     """
     if not found.open:
         return ""
@@ -115,6 +116,8 @@ def _to_see_why_it_breaks(found: CheckResult) -> str:
     removed = [word for rule in found.origin.without for word in ("--without", rule)]
     if found.proof is not None and found.proof.is_stopped:
         return f"next, to finish the proof: ionian prove {joined([reference, *removed])}"
+    if found.lost and not removed and shipped_original(lemmas):
+        return f"next, to repair the proof: ionian prove {quoted(reference)} --suggest"
     words = joined([reference, *removed, "--action", action, "--property", lemma])
     return f"next, to see why the proof breaks: ionian prove {words}"
 

@@ -49,7 +49,7 @@ def suggest_lemmas(
             )
         if repaired is None or _may_start_again(repaired, protocol, guesses):
             if repaired is not None:
-                announce("the inherited proof is not repaired; trying a new one, until Ctrl-C")
+                announce("the repair is incomplete; trying a whole new proof, which Ctrl-C ends")
             seconds = end - time.monotonic()
             found = infer(protocol, guesses, limits=limits, max_seconds=seconds, progress=show)
     if repaired is not None and (found is None or found.verdict not in ("proved", "violated")):
@@ -62,6 +62,9 @@ def suggest_lemmas(
 
 def _may_start_again(found: Repair, spec: type[Protocol], guesses: type[Protocol] | None) -> bool:
     """Whether the search for a whole new proof may succeed where the repair has not."""
-    if found.proof is not None or found.cross_check is not None or found.is_cut_short:
+    invariants = {each.name for each in spec.ir.safety_properties}
+    if found.cross_check is not None or found.is_cut_short:
+        return False
+    if found.proof is not None and invariants.isdisjoint(found.unproved):
         return False
     return bool(guesses) or has_lemmas(spec) or not is_too_large(provable_part(lambda: spec))

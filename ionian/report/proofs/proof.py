@@ -56,6 +56,7 @@ from ionian.report.shared.caveats import meaning, routine_lines
 from ionian.report.shared.printing import console, print_caveats, print_next_why, print_verdict, put
 from ionian.report.shared.property_names import in_order
 from ionian.shipped_proofs.inherited import unproved
+from ionian.shipped_proofs.of_a_spec import extends_shipped_proof
 from ionian.spec.language import Protocol, Scope
 
 _MARKS = {
@@ -170,8 +171,9 @@ def _print_false_lemma(out: Console, proof: Proof, found: Refutation) -> None:
     print_verdict(out, proof.verdict, f"this lemma is false: {trace.violates}, {when}")
     for line in routine_lines(proof.caveats):
         put(out, line, 0, style="dim")
+    by_hand = f"if the run is right, restate the lemma or record its history: {_manual_for(proof)}"
     following = (
-        f"if the run is right, restate the lemma or record its history: {_manual_for(proof)}",
+        (trace.violates in _inherited_lemmas(proof) and _repair(proof)) or by_hand,
         _drop_refinements(proof),
         f"to look for a violation: {_check_of_properties(proof)}",
     )
@@ -214,10 +216,8 @@ def _find_lemmas(proof: Proof) -> str:
     """The command that searches for the missing lemmas. Empty if more lemmas cannot help."""
     if proof.verdict != "not_proved" or proof.without or proof.without_lemmas or proof.stopped:
         return ""
-    if _inherited_lemmas(proof):
-        page = with_paths("docs/how-to/write-a-variant.md")
-        otherwise = f"if there is none: add or restate a lemma ({page})"
-        return _drop_refinements(proof) or otherwise
+    if repair := _repair(proof):
+        return _drop_refinements(proof) or repair
     obligations = [found.obligation for found in proof.open]
     facts = arithmetic_of(proof.protocol)
     if any(each.action == INITIATION or each.lemma in facts for each in obligations):
@@ -226,6 +226,14 @@ def _find_lemmas(proof: Proof) -> str:
         f"to search for the missing lemmas: ionian prove {_reference(proof.protocol)} --suggest"
     )
     return lemmas_by_hand(proof.protocol) or search
+
+
+def _repair(proof: Proof) -> str:
+    """The command that repairs a proof. Empty unless it has the lemmas of a shipped one."""
+    if proof.without or not extends_shipped_proof(proof.protocol):
+        return ""
+    spec = _shipped_name(proof.protocol) or _reference(proof.protocol)
+    return f"if the edit is right, to repair the proof: ionian prove {spec} --suggest"
 
 
 def lemmas_by_hand(protocol: type[Protocol]) -> str:

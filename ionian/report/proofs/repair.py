@@ -6,10 +6,11 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.language.errors import short_path
+from ionian.language.unedited import is_unedited
 from ionian.model_check.infer_lemmas.repair.patch import Patch
 from ionian.model_check.infer_lemmas.repairing import Repair
 from ionian.model_check.shared.words.wording import counted
-from ionian.platforms.shell import joined
+from ionian.platforms.shell import joined, quoted
 from ionian.report.proofs.inference import print_violation, what_is_open
 from ionian.report.proofs.proof import print_proof
 from ionian.report.shared.printing import print_next, print_verdict, put
@@ -60,13 +61,14 @@ def _with_class(reference: str, patch: Patch) -> str:
 
 
 def _after_success(found: Repair, reference: str) -> str:
-    save = f"ionian prove {joined([reference, '--save-hints'])}"
-    if not found.unproved:
-        return f"next, so that a check can repeat the proof: {save}"
-    lines = [f"not proved: {', '.join(found.unproved)}; a check passes nevertheless"]
     mappings = {each.name for each in found.patch.inherited.proof.ir.refinements}
+    lines = []
+    if found.unproved:
+        lines.append(f"not proved: {', '.join(found.unproved)}; a check does not require that")
     if names := "".join(f'"{name}", ' for name in found.unproved if name in mappings).rstrip():
-        lines.append(f"next, to give up the refinement in the variant: dropped_refinements = ({names})")
+        lines.append(f"next, write this in the variant: dropped_refinements = ({names})")
+    if mappings.issuperset(found.unproved) and not is_unedited(found.patch.inherited.proof.ir.place.file):
+        lines.append(f"next, for a quick check anywhere: ionian prove {quoted(reference)} --save-hints")
     return "\n".join(lines)
 
 
@@ -81,4 +83,4 @@ def _print_failure(out: Console, found: Repair, reference: str) -> None:
     words = [_with_class(reference, found.patch)]
     for each in found.left[:1]:
         words += ["--action", each.obligation.action, "--property", each.obligation.lemma]
-    print_next(out, f"next, to see why the proof breaks: ionian prove {joined(words)}")
+    print_next(out, f"next, to see why that stays open: ionian prove {joined(words)}")

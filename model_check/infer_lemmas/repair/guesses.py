@@ -40,16 +40,14 @@ class Guesser:
         sets = (each for each in spec.variables if isinstance(each.value_type, SetType))
         self._of_sets = [each for variable in sets for each in subjects_of(variable)]
 
-    def simple(self, actions: Collection[str]) -> Iterator[Guess]:
-        """The first guesses, if these actions break the proof."""
+    def simple(self) -> Iterator[Guess]:
+        """Facts about the new variables, and the inherited lemmas applied to them."""
         for subject in self._subjects:
             yield from self._facts(subject)
             yield from self._analogies(subject)
         for subject in self._of_sets:
             yield from (g for g in self._facts(subject) if g.reads & self.new)
         yield from self._for_copies()
-        for name in actions:
-            yield from self._lost_guards(name)
 
     def conditional(self) -> Iterator[Guess]:
         """The facts again, each under one guard of the actions that use its variable."""
@@ -120,22 +118,26 @@ class Guesser:
                     for part in conjuncts(lemma):
                         yield _analogy(lemma, _reading(part, old, new), new)
 
-    def _lost_guards(self, name: str) -> Iterator[Guess]:
-        """That a few guards of a write imply one that such a write has had, or has elsewhere."""
-        earlier = [write for action in self._parent.actions for write in writes_of(action)]
-        for write in self.writes.get(name, ()):
-            if write.variable in self.new or isinstance(write.value, ir.Const):
-                continue
+    def lost_guards(self, name: str) -> Iterator[Guess]:
+        """That a few guards of an action imply one that it has had, or that a similar one has."""
+        before = [a for a in self._parent.actions if a.name == name and a not in self.spec.actions]
+        earlier = [w for action in before or self._parent.actions for w in writes_of(action)]
+        writes = (w for w in self.writes.get(name, ()) if not isinstance(w.value, ir.Const))
+        for write in writes:
             terms = [part for each in write.binders for part in Term(each.as_name).parts()]
-            guards = (g for each in earlier if each.variable == write.variable for g in each.guards)
-            lost = dict.fromkeys(each for guard in guards for each in _over(guard, terms))
+            alike = (w for w in earlier if _form(w) == _form(write))
+            lost = {each: None for w in alike for guard in w.guards for each in _over(guard, terms)}
             # A premise with a loop makes the circuit large, and is rarely needed.
             light = [g for g in write.guards if ir.reads(g) & self.new or not has_loop(g)]
             counts = sorted({*range(1, _MAX_PREMISES + 1), len(light)})
-            for premises in (c for count in counts for c in itertools.combinations(light, count)):
-                for guard in (each for each in lost if each not in write.guards):
+            for guard in (each for each in lost if each not in write.guards):
+                for premises in (c for n in counts for c in itertools.combinations(light, n)):
                     body = for_all(write.binders, premises, guard)
                     yield worded(body, name, Kind.GUARD, premises[-1:])
+
+
+def _form(write: Write) -> tuple[str, type]:
+    return write.variable, type(write.value)
 
 
 def conjuncts(lemma: Claim) -> list[ir.Expr]:

@@ -10,7 +10,7 @@ from ionian.language import ir
 from ionian.language.types import RecordType
 from ionian.model_check.infer_lemmas.language.formulas import joined
 from ionian.model_check.infer_lemmas.language.history import extension_of
-from ionian.model_check.infer_lemmas.language.unparsing import UnwritableError, Writer
+from ionian.model_check.infer_lemmas.language.unparsing import Writer
 from ionian.model_check.infer_lemmas.language.wrapping import statement
 from ionian.model_check.infer_lemmas.lemmas import Lemma, load_source
 from ionian.model_check.infer_lemmas.repair.claims import Guess
@@ -61,15 +61,6 @@ class Inherited:
         """The global names of that file."""
         return vars(sys.modules[self.written.__module__])
 
-    def text_of(self, expr: ir.Expr) -> str:
-        """Empty if an expression cannot be written, or its imports would replace a user's class."""
-        writer = Writer(self.proof)
-        try:
-            text = writer.write(expr)
-        except UnwritableError:
-            return ""
-        return text if all(self.names.get(n, c) is c for n, c in writer.classes.items()) else ""
-
 
 @dataclass(frozen=True)
 class Patch:
@@ -98,11 +89,11 @@ class Patch:
         for guess in (each for each in self.guesses if not each.restates):
             names = itertools.chain([guess.name], (f"{guess.name}_{n}" for n in itertools.count(2)))
             taken.add(name := next(each for each in names if each not in taken))
-            found.append(Lemma(name, self._writer.write(guess.body), topic="repair", doc=guess.doc))
+            found.append(Lemma(name, self._writer.write(guess.body), topic="", doc=guess.doc))
         for old in proof.ir.properties:
             if forms := [each for each in self.guesses if each.restates and each.name == old.name]:
                 text = self._writer.write(joined("and", [each.body for each in forms]))
-                doc = f"As inherited, but {', and '.join(each.doc for each in forms)}."
+                doc = "What still holds of the inherited lemma." if forms[1:] else forms[0].doc
                 found.append(Lemma(old.name, text, topic=old.topic, doc=doc))
         return found
 

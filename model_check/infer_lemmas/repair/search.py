@@ -11,15 +11,15 @@ from ionian.model_check.infer_lemmas.repair.claims import Claim, Goal, Guess, Ki
 from ionian.model_check.infer_lemmas.repair.expressions import free
 from ionian.model_check.infer_lemmas.repair.guesses import Guesser
 from ionian.model_check.infer_lemmas.repair.patch import Inherited
-from ionian.model_check.infer_lemmas.repair.sieve import HAS_A_VALUE, Sieve
+from ionian.model_check.infer_lemmas.repair.samples import Samples
+from ionian.model_check.infer_lemmas.repair.sieve import Sieve
 from ionian.model_check.infer_lemmas.repair.weakening import weaker_forms
 from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
-from ionian.spec.language import Protocol
+from ionian.platforms.deadline import check_deadline
+from ionian.spec.language import Protocol, State
 
-_MAX_GUESSES = 1000
-"""Of each batch, only this many are tried, the simplest first."""
 _MAX_WEAKENINGS = 4
 _UNSTABLE, _EXISTENTIAL = 5, 10
 """What a guess costs for each variable that may shrink, and for each `any`. Z3 finds these hard."""
@@ -45,7 +45,8 @@ class Search:
         show: Callable[[str], None],
     ) -> None:
         self._inherited, self._cluster, self._show = inherited, cluster, show
-        self._settled, self._sieve = settled, Sieve(cluster)
+        self._settled, self._samples = settled, Samples(cluster, inherited.names)
+        self._sieve = Sieve(cluster, self._samples)
         spec, theorems, hints = cluster.ir, cluster.theorems, read_hints(type(cluster))
         stated = spec.safety_properties
         claims = [Claim(p.name, p.body, p.on_step, p.name in theorems) for p in stated]
@@ -65,7 +66,6 @@ class Search:
         self._unstable = {n.variable for n in removals if isinstance(n, ir.Store | ir.Remove)} & old
         self._unstable -= {each.name for each in spec.variables if each.kind == "history"}
         self._guesses: dict[Guess, int] = {}
-        self._texts: set[tuple[str, str]] = set()
         self._alive: list[Guess] = []
         self._failures = Counter[Guess]()
         self._given_up: list[str] = []
@@ -84,7 +84,7 @@ class Search:
             if not stuck & self._wanted:
                 self.give_up(stuck)
             elif (batch := next(self._batches, None)) is not None:
-                self._sift(batch)
+                self._add(batch)
             elif not stuck & self._needed:
                 self.give_up(stuck)
             elif self._weakenings < _MAX_WEAKENINGS and stuck & self._needed & self._lemmas:
@@ -104,10 +104,11 @@ class Search:
         for claim in [self._claims.pop(name) for name in sorted(names)]:
             self._given_up.append(claim.name)
             if claim.name in self._needed:
+                guesses += (g for g in self._inherited.spares if g.name == claim.name)
                 guesses += weaker_forms(claim, self._guesser)
         self.open = [goal for goal in self.open if goal.claim.name not in names]
         self._find_open(lambda o: not self._settled.get(o, set(names)).isdisjoint(names))
-        self._sift(guesses)
+        self._add(guesses)
 
     def avoid(self, guesses: Iterable[Guess]) -> None:
         """Prefer other guesses, because the prover has failed with these."""
@@ -115,31 +116,28 @@ class Search:
 
     def _find_open(self, is_suspect: Callable[[Obligation], bool]) -> None:
         self._sieve.assume(self._claims.values())
-        places = {"init", "implied", *self._guesser.writes}
         for each in filter(is_suspect, obligations_of(type(self._cluster))):
-            if each.lemma in self._claims and each.action in places:
+            if each.lemma in self._claims:
                 goal = Goal(each.action, self._claims[each.lemma])
                 self._show(f"looking for a counterexample to {each.label}")
                 if goal not in self.open and self._sieve.counterexample([], goal):
                     self.open.append(goal)
 
     def _new_guesses(self) -> Iterator[Iterable[Guess]]:
+        spares = (each for each in self._inherited.spares if not each.restates)
+        yield itertools.chain(spares, self._guesser.simple())
         actions = dict.fromkeys(goal.action for goal in self.open)
-        yield itertools.chain(self._inherited.spares, self._guesser.simple(actions))
-        yield self._guesser.conditional()
+        yield itertools.chain(self._guesser.conditional(), *map(self._guesser.lost_guards, actions))
         yield self._guesser.with_partners(_read_by(goal.claim for goal in self.open))
 
-    def _sift(self, batch: Iterable[Guess]) -> None:
-        """Add some guesses, and keep the inductive ones. An earlier one may need a new one."""
-        self._show("guessing lemmas")
-        costs = {guess: self._cost(guess) for guess in batch if guess.reads and not free(guess.body)}
-        usable = filter(self._is_usable, sorted(costs, key=costs.__getitem__))
-        self._guesses |= {guess: costs[guess] for guess in itertools.islice(usable, _MAX_GUESSES)}
-        self._alive = self._sieve.inductive(
-            list(self._guesses),
-            lambda left: self._show(f"sifting {len(self._guesses)} guesses; {left} are left"),
-        )
-        self._sieve.assume(self._claims.values())
+    def _add(self, batch: Iterable[Guess]) -> None:
+        """Add some guesses. One that was not inductive may be so with these."""
+        for guess in batch:
+            check_deadline()
+            self._show(f"guessing lemmas: {len(self._guesses)} so far")
+            if guess.reads and not free(guess.body) and self._samples.admit(guess):
+                self._guesses[guess] = self._cost(guess)
+        self._alive = list(self._guesses)
 
     def _cost(self, guess: Guess) -> int:
         nodes = ir.walk(guess.body, into_helpers=False)
@@ -147,54 +145,68 @@ class Search:
         unstable = len(guess.reads & self._unstable)
         return guess.kind + len(nodes) + _UNSTABLE * unstable + _EXISTENTIAL * some
 
-    def _is_usable(self, guess: Guess) -> bool:
-        """Whether a guess can be written, is new, and holds in the initial states."""
-        text = self._inherited.text_of(guess.body)
-        key = (guess.name if guess.restates else "", text)
-        if not text or key in self._texts:
-            return False
-        self._texts.add(key)
-        return self._sieve.holds_at_first(guess)
-
     def _choose(self) -> Choice:
-        """For each counterexample, add the first guess that excludes it. Then remove idle ones."""
+        """Guesses that close the open goals and their own, as far as any do."""
         self._alive.sort(key=lambda guess: (self._failures[guess], self._guesses[guess]))
-        chosen, stuck = list[Guess](), list[Goal]()
         # A lemma that nothing needs gets no guess of its own.
-        goals = [goal for goal in self.open if goal.claim.name in self._wanted]
-        for goal in goals:
+        wanted = [goal for goal in self.open if goal.claim.name in self._wanted]
+        chosen, stuck, waiting = list[Guess](), list[Goal](), list(wanted)
+        while waiting:
+            goal = waiting.pop(0)
             self._show(f"choosing lemmas for {goal.obligation.label}")
-            while answer := self._sieve.counterexample(chosen, goal):
-                others = (each for each in self._alive if each not in chosen)
-                if guess := next((g for g in others if self._sieve.excludes(g, answer)), None):
-                    chosen.append(guess)
-                    goals += self._goals_of([guess])
-                elif isinstance(goal.claim, Guess):  # it was kept for lack of an answer or a value
-                    self._alive.remove(goal.claim)
-                    return self._choose()
-                else:
-                    stuck.append(goal)
-                    break
-        solved = [goal for goal in goals if goal in self.open and goal not in stuck]
-        for guess in sorted(chosen, key=self._alive.index, reverse=True):
-            rest = [each for each in chosen if each is not guess]
-            if not any(self._sieve.counterexample(rest, g) for g in (*solved, *self._goals_of(rest))):
-                chosen = rest
-        idle = (goal for goal in self.open if goal not in goals)
+            if (more := self._closing(goal, chosen)) is not None:
+                chosen += more
+                waiting[:0] = self._goals_of(more)
+            elif isinstance(goal.claim, Guess):
+                self._alive.remove(goal.claim)
+                chosen, waiting = [], [each for each in wanted if each not in stuck]
+            else:
+                stuck.append(goal)
+        chosen = self._fewest(chosen, [goal for goal in wanted if goal not in stuck])
+        idle = (goal for goal in self.open if goal not in wanted)
         stuck += [goal for goal in idle if self._sieve.counterexample(chosen, goal)]
         return Choice((*chosen, *self._theorems(chosen)), tuple(self._given_up), tuple(stuck))
+
+    def _closing(self, goal: Goal, chosen: list[Guess]) -> list[Guess] | None:
+        """Further guesses that exclude all counterexamples to a goal. None if there are none."""
+        more: list[Guess] = []
+        while state := self._sieve.counterexample([*chosen, *more], goal):
+            if (guess := self._excluding(state, [*chosen, *more, goal.claim])) is None:
+                return None
+            more.append(guess)
+        # The last one has excluded what all the others have left.
+        for guess in reversed(more[:-1]):
+            rest = [each for each in more if each is not guess]
+            more = more if self._sieve.counterexample([*chosen, *rest], goal) else rest
+        return more
+
+    def _excluding(self, state: State, used: Collection[Claim]) -> Guess | None:
+        for guess in [each for each in self._alive if each.is_assumed and each not in used]:
+            if not self._samples.holds(guess, state):
+                if self._samples.is_plausible(guess):
+                    return guess
+                self._alive.remove(guess)
+        return None
+
+    def _fewest(self, chosen: list[Guess], goals: list[Goal]) -> list[Guess]:
+        """Without the guesses that later ones have made needless."""
+        for guess in sorted(chosen, key=self._alive.index, reverse=True):
+            rest = [each for each in chosen if each is not guess]
+            if not any(self._sieve.counterexample(rest, g) for g in (*goals, *self._goals_of(rest))):
+                chosen = rest
+        return chosen
 
     def _theorems(self, chosen: list[Guess]) -> Iterable[Guess]:
         """A weaker theorem excludes no state, but spares Z3 a long argument."""
         found: dict[str, Guess] = {}
         for guess in (each for each in self._alive if each.is_theorem):
-            goals = self._goals_of([guess])
-            if guess.name not in found and not self._sieve.counterexample(chosen, *goals):
-                found[guess.name] = guess
+            if guess.name not in found and self._samples.is_plausible(guess):
+                if not self._sieve.counterexample(chosen, *self._goals_of([guess])):
+                    found[guess.name] = guess
         return found.values()
 
     def _goals_of(self, guesses: Iterable[Guess]) -> list[Goal]:
-        return [g for x in guesses for g in (Goal(HAS_A_VALUE, x), *self._sieve.goals_of(x))]
+        return [goal for guess in guesses for goal in self._sieve.goals_of(guess)]
 
 
 def _read_by(claims: Iterable[Claim]) -> set[str]:

@@ -1,84 +1,77 @@
 """Asks a SAT solver whether a step from any state of a small cluster breaks a claim."""
 
-import itertools
-from collections.abc import Callable, Iterable, Sequence
+from collections import defaultdict
+from collections.abc import Iterable
 
 from ionian.language import ir
-from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Literal, QuerySolver
-from ionian.model_check.bounded.counterexample import InductionSteps
+from ionian.model_check.bounded.circuit import FALSE, Literal, QuerySolver
+from ionian.model_check.bounded.counterexample import MASK_LIMIT, InductionSteps
+from ionian.model_check.bounded.steps import Encoder
 from ionian.model_check.bounded.values import Variables
+from ionian.model_check.infer_lemmas.limits import replicates_logs
 from ionian.model_check.infer_lemmas.repair.claims import Claim, Goal, Guess
+from ionian.model_check.infer_lemmas.repair.samples import Samples
 from ionian.model_check.prove.counterexamples.finite_models import SLOTS, goal_of
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, INITIATION
 from ionian.platforms.deadline import check_deadline
-from ionian.spec.language import Protocol
+from ionian.spec.language import Protocol, State
 
-HAS_A_VALUE = "has a value"
+_HAS_A_VALUE = "has a value"
 """In the place of an action: the other claims show that a guess is defined."""
 _STEPS = 4_000_000
 """For one question. No answer counts as "no counterexample", since the prover has the last word."""
+_MASK_LIMIT_WITH_LOGS = 32
+"""A step of Raft reads one message. Larger sets of them get a few slots, which is much quicker."""
 
 
 class Sieve:
     """Each action has a circuit of its own, so that what it leaves alone needs no search."""
 
-    def __init__(self, cluster: Protocol) -> None:
-        self._state = InductionSteps(cluster, 0, (), SLOTS)
-        self._encoder, self._circuit = self._state.encoder, self._state.encoder.circuit
-        self._start = self._encoder.initial()
+    def __init__(self, cluster: Protocol, samples: Samples) -> None:
+        limit = _MASK_LIMIT_WITH_LOGS if replicates_logs(cluster.ir) else MASK_LIMIT
+        self._encoder, self._samples = Encoder(cluster, limit), samples
+        self._circuit = self._encoder.circuit
+        self._state = InductionSteps(cluster, 0, (), SLOTS, self._encoder)
         self._writes = {action.name: ir.written(action) for action in cluster.ir.actions}
         self._values: dict[Claim, tuple[Literal, Literal]] = {}
         self._failures: dict[Goal, Literal] = {}
+        self._examples = defaultdict[Goal, list[State]](list)
         self.assume(())
 
     def assume(self, claims: Iterable[Claim]) -> None:
-        """Let these claims hold before each step. The solver forgets all earlier questions."""
+        """Let these claims hold before each step. After the first question, they may only shrink."""
         self._solver = QuerySolver(self._circuit, _STEPS)
         self._solver.require(*self._state.conditions)
-        self._solver.require(*(self._holds(each) for each in claims if each.is_assumed))
+        self._solver.require(*(self._now(each)[0] for each in claims if each.is_assumed))
+        self._enough = defaultdict[Goal, list[set[Guess]]](list)
 
     def goals_of(self, guess: Guess) -> list[Goal]:
-        """The steps that may break a guess. A theorem must follow in the state itself."""
-        actions = [name for name, written in self._writes.items() if written & guess.reads]
-        return [Goal(action, guess) for action in ([IMPLICATION] if guess.is_theorem else actions)]
+        """What must hold if a guess is chosen. A theorem must follow in the state itself."""
+        # New actions come last in a spec, and refute most guesses.
+        actions = [name for name in reversed(self._writes) if self._writes[name] & guess.reads]
+        places = [IMPLICATION] if guess.is_theorem else [*actions, _HAS_A_VALUE]
+        return [Goal(place, guess) for place in places]
 
-    def holds_at_first(self, guess: Guess) -> bool:
-        """Whether a guess is true in all initial states."""
-        goal = Goal(INITIATION, guess)
-        return self._fails(goal) != TRUE and not self.counterexample([], goal)
-
-    def counterexample(self, given: Iterable[Guess], *goals: Goal) -> Answer | None:
-        """A step that breaks one of some goals, from a state in which some guesses hold too."""
+    def counterexample(self, given: Iterable[Guess], goal: Goal) -> State | None:
+        """The state before a step that breaks a goal, although some guesses hold in it."""
         check_deadline()
-        if (failure := self._circuit.any_of(map(self._fails, goals))) == FALSE:
+        exempt = goal.claim if goal.action == _HAS_A_VALUE else None
+        assumed = [each for each in given if each.is_assumed and each is not exempt]
+        if any(each.issubset(assumed) for each in self._enough[goal]):
             return None
-        exempt = [goal.claim for goal in goals if goal.action == HAS_A_VALUE]
-        holding = [self._holds(each) for each in given if each.is_assumed and each not in exempt]
-        answer = self._solver.check(self._circuit.all_of([*holding, failure]))
-        return answer if answer.verdict == "sat" else None
-
-    def excludes(self, guess: Guess, answer: Answer) -> bool:
-        """Whether a guess is false in the first state of a counterexample."""
-        return guess.is_assumed and not answer.value(self._holds(guess))
-
-    def inductive(self, guesses: Sequence[Guess], tick: Callable[[int], None]) -> list[Guess]:
-        """The most guesses that each step preserves together (Houdini). `tick` gets their count."""
-        alive = {guess: {goal.action for goal in self.goals_of(guess)} for guess in guesses}
-        # New actions come last in a spec, and refute most guesses before others need a circuit.
-        actions, quiet = [IMPLICATION, *reversed(self._writes)], 0
-        for action in itertools.cycle(actions):
-            while True:
-                tick(len(alive))
-                goals = {g: Goal(action, g) for g, exposed in alive.items() if action in exposed}
-                if not (answer := self.counterexample(alive, *goals.values())):
-                    break
-                quiet = 0
-                for guess, goal in goals.items():
-                    if answer.assigned(self._fails(goal)):
-                        del alive[guess]
-            if (quiet := quiet + 1) == len(actions):
-                break
-        return list(alive)
+        for state in self._examples[goal]:
+            if all(self._samples.holds(each, state) for each in assumed):
+                return state
+        if goal not in self._failures:
+            self._failures[goal] = self._failure(goal.action, goal.claim)
+        conditions = [*(self._now(each)[0] for each in assumed), self._failures[goal]]
+        answer = self._solver.check(self._circuit.all_of(conditions))
+        if answer.verdict != "sat":
+            self._enough[goal].append(set(assumed))
+            return None
+        state = self._encoder.domains.decode_state(answer, self._state.states[0])
+        self._examples[goal].append(state)
+        return state
 
     def _value(self, claim: Claim, *states: Variables) -> tuple[Literal, Literal]:
         """Whether a claim is true, and whether it is undefined."""
@@ -92,14 +85,6 @@ class Sieve:
             self._values[claim] = self._value(claim, self._state.states[0])
         return self._values[claim]
 
-    def _holds(self, claim: Claim) -> Literal:
-        return self._now(claim)[0]
-
-    def _fails(self, goal: Goal) -> Literal:
-        if goal not in self._failures:
-            self._failures[goal] = self._failure(goal.action, goal.claim)
-        return self._failures[goal]
-
     def _failure(self, action: str, claim: Claim) -> Literal:
         if action in self._writes:
             steps = self._state.then(action)
@@ -109,9 +94,10 @@ class Sieve:
             else:
                 wrong = [-move.undefined, -self._value(claim, *states)[0]]
             return self._circuit.all_of([*move.valid, *wrong])
-        if claim.body is None:
+        if claim.body is None or action not in (INITIATION, IMPLICATION, _HAS_A_VALUE):
             return FALSE  # only the prover checks that
         if action == INITIATION:
-            wrong = [-self._value(claim, self._start.state)[0]]
-            return self._circuit.all_of([*self._start.valid, *wrong])
-        return self._now(claim)[1] if action == HAS_A_VALUE else -self._holds(claim)
+            start = self._encoder.initial()
+            return self._circuit.all_of([*start.valid, -self._value(claim, start.state)[0]])
+        true, undefined = self._now(claim)
+        return undefined if action == _HAS_A_VALUE else -true

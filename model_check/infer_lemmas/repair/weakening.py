@@ -16,21 +16,21 @@ from ionian.model_check.infer_lemmas.repair.wording import phrase
 def weaker_forms(lemma: Claim, guesser: Guesser) -> Iterator[Guess]:
     """Each of its claims alone, with `<=` for `<`, with other quorums, or with an exception."""
 
-    def form(body: ir.Expr, how: str, kind: Kind = Kind.WEAKER) -> Guess:
-        return Guess(lemma.name, body=body, is_theorem=lemma.is_theorem, doc=how, kind=kind)
+    def form(body: ir.Expr, doc: str, kind: Kind = Kind.WEAKER) -> Guess:
+        return Guess(lemma.name, body=body, is_theorem=lemma.is_theorem, doc=doc, kind=kind)
 
     for part in conjuncts(lemma):
-        yield form(part, f"only that {phrase(part)}")
+        yield form(part, f"Of the inherited lemma, only that {phrase(part)}.")
         for node in ir.walk(part, into_helpers=False):
             if isinstance(node, ir.Compare) and node.operator in ("<", ">"):
                 relaxed = replace(node, operator=f"{node.operator}=")
-                yield form(_with(part, node, relaxed), f"with `{relaxed.operator}`")
+                yield form(_with(part, node, relaxed), f"The inherited lemma, with `{relaxed.operator}`.")
         for kind in guesser.spec.quorum_kinds:
-            yield form(_with_quorums(part, kind.cls), f"for quorums of `{kind.name}`")
+            yield form(_with_quorums(part, kind.cls), f"The inherited lemma, for `{kind.name}`.")
         if isinstance(part, ir.Quantifier) and part.operator == "all":
             for excuse in _excuses(part, guesser):
                 body = replace(part, body=joined("or", [part.body, excuse]))
-                yield form(body, f"unless {phrase(excuse)}", Kind.EXCUSE)
+                yield form(body, f"The inherited lemma, unless {phrase(excuse)}.", Kind.EXCUSE)
 
 
 def _excuses(lemma: ir.Quantifier, guesser: Guesser) -> Iterator[ir.Expr]:
