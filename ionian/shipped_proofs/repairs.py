@@ -39,8 +39,9 @@ def inherited_by(reference: str, candidates: type[Protocol] | None = None) -> In
             spares += _guesses(known.Spares, proof, Kind.SPARE)
             recorders = known.RECORDERS
     if forms := weaker_forms_for(proof):
-        for guess in _guesses(forms.proof, proof, Kind.WEAKER):
-            spares.append(replace(guess, name=forms.implied_by[guess.name]))
+        for guess in _guesses(forms.proof, proof, Kind.SPARE):
+            strong = forms.implied_by.get(guess.name)
+            spares.append(replace(guess, name=strong, kind=Kind.WEAKER) if strong else guess)
     properties = {each.name for each in proof.ir.safety_properties if not each.topic}
     return Inherited(
         written=written,

@@ -129,8 +129,7 @@ class _Work:
             if not proof.open:
                 return self._success(patch, proof)
             failure = proof.open[0]
-            if search.can_do_without(failure.obligation.lemma):
-                search.give_up([failure.obligation.lemma])
+            if search.do_without(failure.obligation.lemma):
                 continue
             self._failed.append((patch, proof))
             if failure.counterexample is not None:  # the cluster was too small to show it

@@ -30,7 +30,11 @@ def print_repair(out: Console, found: Repair, reference: str, stats: bool = Fals
             _print_patch(out, patch, "This repairs the proof.")
         else:
             put(out, "The proof needs no further lemma.", 0)
-        print_proof(out, found.proof, stats)
+        if found.unproved and found.proof.verdict == "proved":
+            left = ", ".join(found.unproved)
+            print_verdict(out, found.verdict, f"{left}; all else is proved, so a check passes")
+        else:
+            print_proof(out, found.proof, stats)
         if found.proof.verdict == "proved":
             print_next(out, _after_success(found, _with_class(reference, patch)))
 
@@ -63,10 +67,8 @@ def _with_class(reference: str, patch: Patch) -> str:
 def _after_success(found: Repair, reference: str) -> str:
     mappings = {each.name for each in found.patch.inherited.proof.ir.refinements}
     lines = []
-    if found.unproved:
-        lines.append(f"not proved: {', '.join(found.unproved)}; a check does not require that")
     if names := "".join(f'"{name}", ' for name in found.unproved if name in mappings).rstrip():
-        lines.append(f"next, write this in the variant: dropped_refinements = ({names})")
+        lines.append(f"next, to give up the refinement, write in the variant: dropped_refinements = ({names})")
     if mappings.issuperset(found.unproved) and not is_unedited(found.patch.inherited.proof.ir.place.file):
         lines.append(f"next, for a quick check anywhere: ionian prove {quoted(reference)} --save-hints")
     return "\n".join(lines)

@@ -1,5 +1,6 @@
 """The simple claims about a subject: comparisons, memberships and calls of helpers."""
 
+import itertools
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
@@ -50,6 +51,22 @@ def comparisons(own: Iterable[Term], others: Sequence[Term]) -> Iterator[Atom]:
                 yield atom(sign[">="], left, right, assumes=True)
             elif isinstance(left.expr.type, SortType):
                 yield atom(negated(sign["=="]), left, right, assumes=True)
+
+
+def links(
+    partner: Subject, subject: Subject, signs: Sequence[str]
+) -> Iterator[tuple[list[ir.Compare], list[Term]]]:
+    """The ways to tie a partner's parts to a subject, each with the parts that stay open."""
+    parts = [term for term in partner.terms if isinstance(term.expr.type, SortType)]
+
+    def ways(part: Term) -> list[ir.Compare | None]:
+        own = (t.expr for t in subject.terms if t.expr.type == part.expr.type and not t.given)
+        usable = ("==", *signs) if is_ordered(part.expr.type) else ("==",)
+        return [None, *(compare(part.expr, s, each) for each in own for s in usable if not part.given)]
+
+    for choice in filter(any, itertools.product(*map(ways, parts))):
+        fixed = [link.left for link in choice if link and link.operator == "=="]
+        yield [link for link in choice if link], [each for each in parts if each.expr not in fixed]
 
 
 class Vocabulary:

@@ -67,7 +67,7 @@ def _simplified(node: Any) -> Any:
 def free(*nodes: object) -> set[str]:
     """The names that some nodes read, but do not bind."""
     parts = [part for node in nodes for part in ir.walk(node, into_helpers=False)]
-    bound = {part.name for part in parts if isinstance(part, ir.Binder)}
+    bound = {part.name for part in parts if isinstance(part, ir.Binder | ir.LetIn)}
     return {part.name for part in parts if isinstance(part, ir.Name)} - bound
 
 

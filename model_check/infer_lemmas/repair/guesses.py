@@ -8,7 +8,7 @@ from ionian.language import ir
 from ionian.language.scope_bounds.conditions import compare
 from ionian.language.types import OptionType, RecordType, SetType, SortType, is_ordered
 from ionian.model_check.infer_lemmas.language.formulas import joined, quantified, rewritten, split
-from ionian.model_check.infer_lemmas.repair.atoms import Atom, Vocabulary, comparisons
+from ionian.model_check.infer_lemmas.repair.atoms import Atom, Vocabulary, comparisons, links
 from ionian.model_check.infer_lemmas.repair.claims import Claim, Guess, Kind
 from ionian.model_check.infer_lemmas.repair.effects import Write, writes_of
 from ionian.model_check.infer_lemmas.repair.expressions import (
@@ -36,13 +36,13 @@ class Guesser:
         self.spec, self.new, self._parent, self._lemmas = spec, set(new), parent, lemmas
         self.writes = {action.name: writes_of(action) for action in spec.actions}
         added = (each for variable in new for each in subjects_of(spec.variable(variable)))
-        self._subjects = [each for subject in added for each in self._widened(subject)]
+        self.subjects = [each for subject in added for each in self._widened(subject)]
         sets = (each for each in spec.variables if isinstance(each.value_type, SetType))
         self._of_sets = [each for variable in sets for each in subjects_of(variable)]
 
     def simple(self) -> Iterator[Guess]:
         """Facts about the new variables, and the inherited lemmas applied to them."""
-        for subject in self._subjects:
+        for subject in self.subjects:
             yield from self._facts(subject)
             yield from self._analogies(subject)
         for subject in self._of_sets:
@@ -51,27 +51,20 @@ class Guesser:
 
     def conditional(self) -> Iterator[Guess]:
         """The facts again, each under one guard of the actions that use its variable."""
-        for subject in self._subjects:
+        for subject in self.subjects:
             for condition in self._conditions(subject):
                 yield from self._facts(subject.where(condition))
 
     def with_partners(self, variables: Collection[str]) -> Iterator[Guess]:
         """Claims about a subject, and the members of one of these sets that concern it."""
-        partners = [each for each in self._of_sets if each.variable in variables]
-        for subject, other in itertools.product(self._subjects, partners):
-            binders, values = renamed(other.binders, {})
-            partner = Subject(other.variable, binders, instantiated(other.value, values))
-            theirs = [each for each in partner.terms if isinstance(each.expr.type, SortType)]
-            words = Vocabulary(self.spec, subject, self.new)
-            both = replace(subject, binders=(*subject.binders, *binders))
-            for condition in other.conditions:
-                both = both.where(instantiated(condition, values))
-            for links in itertools.product(*(_links(term, subject) for term in theirs)):
-                premises = tuple(link for link in links if link)
-                loose = (t for t, x in zip(theirs, links, strict=True) if not x or x.operator == "<")
-                for each in comparisons(loose, [*words.own, *words.new]) if premises else ():
-                    body = _closed(both, Atom((*premises, *each.premises), each.claim))
-                    yield worded(body, other.variable, Kind.GUARD, [_membership(subject)])
+        others = [each for each in self._of_sets if each.variable in variables]
+        for subject, other in itertools.product(self.subjects, others):
+            words, partner = Vocabulary(self.spec, subject, self.new), other.copy()
+            for premises, loose in links(partner, subject, ("<", ">")):
+                for each in comparisons(loose, [*words.own, *words.new]):
+                    given = (*subject.conditions, *partner.conditions, *premises, *each.premises)
+                    body = for_all((*subject.binders, *partner.binders), given, each.claim)
+                    yield worded(body, Kind.GUARD, subject.variable, partner.variable)
 
     def _widened(self, subject: Subject) -> Iterator[Subject]:
         """The subject, also for each element of a sort that another new map needs as a key."""
@@ -89,7 +82,7 @@ class Guesser:
             body = _closed(subject, each)
             if subject.variable in ir.reads(body):
                 shown = [c for c in subject.conditions if subject.variable not in ir.reads(c)]
-                yield worded(body, subject.variable, Kind.FACT, shown)
+                yield worded(body, Kind.FACT, subject.variable, conditions=shown)
 
     def _conditions(self, subject: Subject) -> list[ir.Expr]:
         found = []
@@ -133,7 +126,7 @@ class Guesser:
             for guard in (each for each in lost if each not in write.guards):
                 for premises in (c for n in counts for c in itertools.combinations(light, n)):
                     body = for_all(write.binders, premises, guard)
-                    yield worded(body, name, Kind.GUARD, premises[-1:])
+                    yield worded(body, Kind.GUARD, name, conditions=premises[-1:])
 
 
 def _form(write: Write) -> tuple[str, type]:
@@ -155,13 +148,13 @@ def origins(subject: Subject, write: Write) -> Iterator[Atom]:
     keys = zip(write.keys, (each.as_name for each in subject.binders), strict=False)
     pairs = [*keys, *_matched(write.value, subject.value)]
     pairs = [(old, new) for old, new in pairs if not isinstance(old, ir.Const)]
-    links = [compare(new, "==", _moved(old, [p for p in pairs if p[1] != new])) for old, new in pairs]
+    equal = [compare(new, "==", _moved(old, [p for p in pairs if p[1] != new])) for old, new in pairs]
     guards = [_moved(guard, pairs) for guard in write.guards]
     known = {each.name for each in subject.binders}
-    facts = [each for each in (*links, *guards) if free(each) <= known]
+    facts = [each for each in (*equal, *guards) if free(each) <= known]
     # For what the subject does not determine, such as the message that was received: there is one.
     rest = [each for each in write.binders if all(each.as_name != old for old, _ in pairs)]
-    fixed = [each for each in (*write.guards, *links) if each not in facts]
+    fixed = [each for each in (*write.guards, *equal) if each not in facts]
     fixed = [_moved(each, [p for p in pairs if isinstance(p[0], ir.Name)]) for each in fixed]
     plain = [each for each in fixed if not ir.reads(each) - {subject.variable}]
     for more in ([], *([each] for each in guards if each not in facts and ir.reads(each))):
@@ -195,11 +188,6 @@ def _closed(subject: Subject, claim: Atom) -> ir.Expr:
     return for_all(subject.binders, (*subject.conditions, *claim.premises), claim.claim)
 
 
-def _membership(subject: Subject) -> ir.Expr:
-    """Only for the docstring."""
-    return ir.Read(type=subject.value.type, variable=subject.variable)
-
-
 def _over(guard: ir.Expr, terms: Sequence[Term]) -> Iterator[ir.Expr]:
     """A guard of another context, with some terms for its names or for their fields."""
     names = free(guard)
@@ -208,13 +196,6 @@ def _over(guard: ir.Expr, terms: Sequence[Term]) -> Iterator[ir.Expr]:
     usable = [term.expr for term in terms if not term.given and not term.needs]
     for choice in distinct_choices([e for e in usable if e.type == n.type] for n in wanted):
         yield _moved(guard, list(zip(wanted, choice, strict=True)))
-
-
-def _links(term: Term, subject: Subject) -> list[ir.Compare | None]:
-    """The ways in which a partner's field may be tied to the subject."""
-    signs = ("==", "<") if is_ordered(term.expr.type) else ("==",)
-    own = (t.expr for t in subject.terms if t.expr.type == term.expr.type and not t.given)
-    return [None, *(compare(term.expr, s, each) for each in own for s in signs if not term.given)]
 
 
 def _for_other_members(lemma: ir.Expr, subject: Subject, words: Vocabulary) -> Iterator[ir.Expr]:

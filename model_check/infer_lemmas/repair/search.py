@@ -14,7 +14,7 @@ from ionian.model_check.infer_lemmas.repair.patch import Inherited
 from ionian.model_check.infer_lemmas.repair.samples import Samples
 from ionian.model_check.infer_lemmas.repair.sieve import Sieve
 from ionian.model_check.infer_lemmas.repair.weakening import weaker_forms
-from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports
+from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports, with_users
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
 from ionian.platforms.deadline import check_deadline
@@ -48,7 +48,7 @@ class Search:
         self._settled, self._samples = settled, Samples(cluster, inherited.names)
         self._sieve = Sieve(cluster, self._samples)
         spec, theorems, hints = cluster.ir, cluster.theorems, read_hints(type(cluster))
-        stated = spec.safety_properties
+        stated, self._hints = spec.safety_properties, hints
         claims = [Claim(p.name, p.body, p.on_step, p.name in theorems) for p in stated]
         claims += [Claim(name) for name in (DEFINED, *(each.name for each in spec.refinements))]
         self._claims = {claim.name: claim for claim in claims}
@@ -82,23 +82,26 @@ class Search:
             stuck = {goal.claim.name for goal in choice.stuck}
             self.closest = self.closest if self._weakenings else choice
             if not stuck & self._wanted:
-                self.give_up(stuck)
+                self._give_up(stuck)
             elif (batch := next(self._batches, None)) is not None:
                 self._add(batch)
             elif not stuck & self._needed:
-                self.give_up(stuck)
+                self._give_up(stuck)
             elif self._weakenings < _MAX_WEAKENINGS and stuck & self._needed & self._lemmas:
                 self._weakenings += 1
-                self.give_up(stuck & self._lemmas)
+                self._give_up(stuck & self._lemmas)
             else:
                 return self.closest
         return choice
 
-    def can_do_without(self, name: str) -> bool:
-        """Whether the required properties do not need a claim."""
-        return name in self._claims and name not in self._needed
+    def do_without(self, name: str) -> bool:
+        """Give up a claim and those that rest on it, unless the required properties need it."""
+        if name not in self._claims or name in self._needed:
+            return False
+        self._give_up(with_users({name}, self._hints) & self._claims.keys())
+        return True
 
-    def give_up(self, names: Collection[str]) -> None:
+    def _give_up(self, names: Collection[str]) -> None:
         """No longer assume or prove some claims. A needed lemma may come back in a weaker form."""
         guesses: list[Guess] = []
         for claim in [self._claims.pop(name) for name in sorted(names)]:

@@ -17,7 +17,7 @@ from ionian.language.types import (
     is_ordered,
 )
 from ionian.model_check.infer_lemmas.language.formulas import is_there, negated
-from ionian.model_check.infer_lemmas.repair.expressions import new_binder
+from ionian.model_check.infer_lemmas.repair.expressions import instantiated, new_binder, renamed
 
 
 @dataclass(frozen=True)
@@ -61,6 +61,12 @@ class Subject:
         roots = dict.fromkeys([*(each.as_name for each in self.binders), self.value])
         parts = (part for root in roots for part in Term(root).parts())
         return [Term(part.expr, given=part.needs) for part in parts]
+
+    def copy(self) -> Subject:
+        """The same with new names, so that one lemma can have both."""
+        binders, values = renamed(self.binders, {})
+        value, *conditions = (instantiated(each, values) for each in (self.value, *self.conditions))
+        return Subject(self.variable, binders, value, tuple(conditions))
 
     def where(self, condition: ir.Expr) -> Subject:
         """The same under a further condition."""

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from ionian.language import ir
 from ionian.language.scope_bounds.inlining import with_parts
-from ionian.model_check.infer_lemmas.language.formulas import joined, rewritten
-from ionian.model_check.infer_lemmas.repair.atoms import Vocabulary
+from ionian.model_check.infer_lemmas.language.formulas import joined, quantified, rewritten
+from ionian.model_check.infer_lemmas.repair.atoms import Vocabulary, links
 from ionian.model_check.infer_lemmas.repair.claims import Claim, Guess, Kind
 from ionian.model_check.infer_lemmas.repair.guesses import Guesser, conjuncts, origins
 from ionian.model_check.infer_lemmas.repair.subjects import Subject
@@ -34,7 +34,7 @@ def weaker_forms(lemma: Claim, guesser: Guesser) -> Iterator[Guess]:
 
 
 def _excuses(lemma: ir.Quantifier, guesser: Guesser) -> Iterator[ir.Expr]:
-    """Simple claims about the lemma's variables, and the guards under which a set gets members."""
+    """Simple claims, the guards under which a set gets members, and matches in a new variable."""
     whole = Subject("", lemma.binders, lemma.binders[0].as_name)
     atoms = list(Vocabulary(guesser.spec, whole, guesser.new).atoms())
     for loop in lemma.binders:
@@ -42,7 +42,10 @@ def _excuses(lemma: ir.Quantifier, guesser: Guesser) -> Iterator[ir.Expr]:
             member = Subject(loop.domain.set.variable, (loop,), loop.as_name)
             writes = (write for writes in guesser.writes.values() for write in writes)
             atoms += [each for write in writes if not write.keys for each in origins(member, write)]
-    return (joined("and", [*each.premises, each.claim]) for each in atoms)
+    yield from (joined("and", [*each.premises, each.claim]) for each in atoms)
+    for partner in (each.copy() for each in guesser.subjects):
+        for ties, _ in links(partner, whole, ("<=",)):
+            yield quantified("any", partner.binders, joined("and", [*partner.conditions, *ties]))
 
 
 def _with(whole: ir.Expr, old: ir.Expr, new: ir.Expr) -> ir.Expr:

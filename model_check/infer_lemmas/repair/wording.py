@@ -13,13 +13,13 @@ _FILLERS = {"a", "an", "each", "has", "holds", "is", "of", "that", "the"}
 _MAX_WORDS = 8
 
 
-def worded(body: ir.Expr, about: str, kind: Kind, conditions: Sequence[ir.Expr] = ()) -> Guess:
-    """A guess about a variable or an action, named after its conclusion."""
+def worded(body: ir.Expr, kind: Kind, *about: str, conditions: Sequence[ir.Expr] = ()) -> Guess:
+    """A guess about some variables or an action, named after its conclusion."""
     claim = phrase(body)
     words = [word for word in re.findall(r"\w+", claim.lower()) if word not in _FILLERS]
-    words = words if about in words else [about, *words]
-    is_named = claim.startswith(f"`{about}`")
-    sentence = claim if is_named else f"For `{about}`, {claim}"
+    words = [*(name for name in about if name not in words), *words]
+    topic = " and ".join(f"`{name}`" for name in about)
+    sentence = claim if claim.startswith(topic) else f"For {topic}, {claim}"
     if conditions:
         sentence += f" if {' and '.join(map(phrase, conditions))}"
     name = "_".join([word for word in words if word != "entry"][:_MAX_WORDS])
@@ -61,6 +61,8 @@ def _noun(term: ir.Expr) -> str:
             return f"`{name}`"
         case ir.Field(name=name) if not ir.reads(term):
             return f"`{name}`"
+        case ir.Field(record=ir.At(sequence=sequence), name=name):
+            return f"the `{name}` in {_noun(sequence)}"
         case ir.Bound(sequence=sequence):
             return f"the end of {_noun(sequence)}"
         case ir.Name(type=SortType(name=name)):
