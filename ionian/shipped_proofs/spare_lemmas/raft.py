@@ -4,7 +4,7 @@ from ionian.language import ir
 from ionian.model_check.infer_lemmas.repair.patch import Recorder
 from ionian.proofs.raft.history import Vote
 from ionian.proofs.raft.proof import RaftProof
-from ionian.spec.abstract.replicated_log import Term
+from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import lemma
 from ionian.spec.raft import Node, Role
 
@@ -95,6 +95,17 @@ class Spares(RaftProof):
     def leaders_voted_for_themselves(self) -> bool:
         """The leader of a term has voted for itself in that term."""
         return all(Vote(x.term, x.node, x.node) in self.votes for x in self.leaders)
+
+    @lemma("spare")
+    def next_index_within_log(self) -> bool:
+        """A leader has every entry before the one that it will send next."""
+        return all(
+            i <= self.log[n].last
+            for n in Node
+            for p in Node
+            for i in Index
+            if i < self.next_index[n, p]
+        )
 
     @lemma("spare")
     def committed_follows_leaders(self) -> bool:

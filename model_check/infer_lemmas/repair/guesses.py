@@ -66,6 +66,13 @@ class Guesser:
                     body = for_all((*subject.binders, *partner.binders), given, each.claim)
                     yield worded(body, Kind.GUARD, subject.variable, partner.variable)
 
+    def about_old(self, actions: Collection[str]) -> Iterator[Guess]:
+        """Facts about the inherited variables that some actions read. The proof may lack them."""
+        read = ir.reads(*(each for each in self.spec.actions if each.name in actions)) - self.new
+        for variable in self.spec.variables:
+            if variable.name in read and variable.kind != "history":
+                yield from (g for subject in subjects_of(variable) for g in self._facts(subject))
+
     def _widened(self, subject: Subject) -> Iterator[Subject]:
         """The subject, also for each element of a sort that another new map needs as a key."""
         yield subject
@@ -85,11 +92,14 @@ class Guesser:
                 yield worded(body, Kind.FACT, subject.variable, conditions=shown)
 
     def _conditions(self, subject: Subject) -> list[ir.Expr]:
-        found = []
+        """The guards that may concern a subject, and the equations between its own parts."""
+        ordered = (t.expr for t in subject.terms if is_ordered(t.expr.type) and not t.given)
+        pairs = itertools.combinations(ordered, 2)
+        found: list[ir.Expr] = [compare(a, "==", b) for a, b in pairs if a.type == b.type]
         for action in self.spec.actions:
             if subject.variable in ir.reads(action):
-                guards = {guard: None for write in self.writes[action.name] for guard in write.guards}
-                light = (guard for guard in guards if ir.reads(guard) and not has_loop(guard))
+                guards = {g: None for write in self.writes[action.name] for g in write.guards}
+                light = (guard for guard in guards if not has_loop(guard))
                 found += [each for guard in light for each in _over(guard, subject.terms)]
         return list(dict.fromkeys(found))
 

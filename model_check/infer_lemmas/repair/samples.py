@@ -4,11 +4,12 @@ import random
 from collections.abc import Callable
 from contextlib import suppress
 from functools import cached_property
+from operator import methodcaller
 
 from ionian.language.values.context import activate
 from ionian.language.values.sorts import Undefined
 from ionian.model_check.infer_lemmas.language.unparsing import UnwritableError, Writer
-from ionian.model_check.infer_lemmas.repair.claims import Guess
+from ionian.model_check.infer_lemmas.repair.claims import Claim, Guess
 from ionian.model_check.shared.running.width_search import WidthSearch
 from ionian.platforms.deadline import check_deadline
 from ionian.spec import language
@@ -23,9 +24,9 @@ class Samples:
 
     def __init__(self, cluster: Protocol, names: dict[str, object]) -> None:
         self._cluster, self._names = cluster, names
-        self._tests: dict[Guess, Callable[[object], bool]] = {}
+        self._tests: dict[Claim, Callable[[object], bool]] = {}
         self._texts: set[tuple[str, str]] = set()
-        self._plausible: dict[Guess, bool] = {}
+        self._plausible: dict[Claim, bool] = {}
         self._distinct: dict[frozenset[str], list[object]] = {}
 
     def admit(self, guess: Guess) -> bool:
@@ -46,7 +47,7 @@ class Samples:
         """Whether a guess has a value in a state, and is true."""
         return self._holds(guess, self._cluster.frame(state))
 
-    def is_plausible(self, guess: Guess) -> bool:
+    def is_plausible(self, guess: Claim) -> bool:
         """Whether a guess holds in all the samples."""
         if guess not in self._plausible:
             check_deadline()
@@ -57,7 +58,12 @@ class Samples:
             self._plausible[guess] = wrong is None
         return self._plausible[guess]
 
-    def _holds(self, guess: Guess, frame: object) -> bool:
+    def refutes(self, claim: Claim) -> bool:
+        """Whether one of the spec's own invariants or lemmas is false in a sample."""
+        self._tests[claim] = methodcaller(claim.name)
+        return claim.body is not None and not claim.on_step and not self.is_plausible(claim)
+
+    def _holds(self, guess: Claim, frame: object) -> bool:
         activate(self._cluster.context)
         try:
             return self._tests[guess](frame)

@@ -21,6 +21,8 @@ from ionian.platforms.deadline import check_deadline
 from ionian.spec.language import Protocol, State
 
 _MAX_WEAKENINGS = 4
+_MAX_QUESTIONS = 300
+"""To the SAT solver, for one goal and one batch of guesses."""
 _UNSTABLE, _EXISTENTIAL = 5, 10
 """What a guess costs for each variable that may shrink, and for each `any`. Z3 finds these hard."""
 
@@ -81,15 +83,16 @@ class Search:
         while (choice := self._choose()).stuck:
             stuck = {goal.claim.name for goal in choice.stuck}
             self.closest = self.closest if self._weakenings else choice
-            if not stuck & self._wanted:
-                self._give_up(stuck)
-            elif (batch := next(self._batches, None)) is not None:
+            # No guess saves a claim that is false. The first batch is needed in any case.
+            false = {g.claim.name for g in choice.stuck if self._samples.refutes(g.claim)}
+            may_help = stuck & self._wanted and not (false and self._guesses)
+            if may_help and (batch := next(self._batches, None)) is not None:
                 self._add(batch)
-            elif not stuck & self._needed:
-                self._give_up(stuck)
-            elif self._weakenings < _MAX_WEAKENINGS and stuck & self._needed & self._lemmas:
+            elif not (lost := false or stuck) & self._needed:
+                self._give_up(lost)
+            elif self._weakenings < _MAX_WEAKENINGS and lost & self._needed & self._lemmas:
                 self._weakenings += 1
-                self._give_up(stuck & self._lemmas)
+                self._give_up(lost & self._lemmas)
             else:
                 return self.closest
         return choice
@@ -132,6 +135,7 @@ class Search:
         actions = dict.fromkeys(goal.action for goal in self.open)
         yield itertools.chain(self._guesser.conditional(), *map(self._guesser.lost_guards, actions))
         yield self._guesser.with_partners(_read_by(goal.claim for goal in self.open))
+        yield self._guesser.about_old(actions)
 
     def _add(self, batch: Iterable[Guess]) -> None:
         """Add some guesses. One that was not inductive may be so with these."""
@@ -153,22 +157,32 @@ class Search:
         self._alive.sort(key=lambda guess: (self._failures[guess], self._guesses[guess]))
         # A lemma that nothing needs gets no guess of its own.
         wanted = [goal for goal in self.open if goal.claim.name in self._wanted]
-        chosen, stuck, waiting = list[Guess](), list[Goal](), list(wanted)
-        while waiting:
-            goal = waiting.pop(0)
+        chosen, stuck = list[Guess](), list[Goal]()
+        for goal in wanted:
             self._show(f"choosing lemmas for {goal.obligation.label}")
-            if (more := self._closing(goal, chosen)) is not None:
-                chosen += more
-                waiting[:0] = self._goals_of(more)
-            elif isinstance(goal.claim, Guess):
-                self._alive.remove(goal.claim)
-                chosen, waiting = [], [each for each in wanted if each not in stuck]
-            else:
-                stuck.append(goal)
+            more = self._inductive(goal, chosen)
+            chosen += more or ()
+            stuck += [goal] if more is None else []
         chosen = self._fewest(chosen, [goal for goal in wanted if goal not in stuck])
         idle = (goal for goal in self.open if goal not in wanted)
         stuck += [goal for goal in idle if self._sieve.counterexample(chosen, goal)]
         return Choice((*chosen, *self._theorems(chosen)), tuple(self._given_up), tuple(stuck))
+
+    def _inductive(self, first: Goal, chosen: list[Guess]) -> list[Guess] | None:
+        """Further guesses that close a goal and their own goals. None if none are found."""
+        found, waiting, last = list[Guess](), [first], self._sieve.questions + _MAX_QUESTIONS
+        while waiting:
+            goal = waiting.pop(0)
+            if (more := self._closing(goal, [*chosen, *found])) is not None:
+                found += more
+                waiting[:0] = self._goals_of(more)
+            elif isinstance(goal.claim, Guess) and self._sieve.questions < last:
+                # A step breaks it although all guesses hold, so no choice can include it.
+                self._alive.remove(goal.claim)
+                found, waiting = [], [first]
+            else:
+                return None
+        return found
 
     def _closing(self, goal: Goal, chosen: list[Guess]) -> list[Guess] | None:
         """Further guesses that exclude all counterexamples to a goal. None if there are none."""

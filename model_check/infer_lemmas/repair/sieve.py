@@ -36,6 +36,7 @@ class Sieve:
         self._values: dict[Claim, tuple[Literal, Literal]] = {}
         self._failures: dict[Goal, Literal] = {}
         self._examples = defaultdict[Goal, list[State]](list)
+        self.questions = 0
         self.assume(())
 
     def assume(self, claims: Iterable[Claim]) -> None:
@@ -65,6 +66,7 @@ class Sieve:
         if goal not in self._failures:
             self._failures[goal] = self._failure(goal.action, goal.claim)
         conditions = [*(self._now(each)[0] for each in assumed), self._failures[goal]]
+        self.questions += 1
         answer = self._solver.check(self._circuit.all_of(conditions))
         if answer.verdict != "sat":
             self._enough[goal].append(set(assumed))
