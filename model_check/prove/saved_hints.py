@@ -13,6 +13,7 @@ from functools import partial
 from pathlib import Path
 
 from ionian.language.errors import is_shipped
+from ionian.language.unedited import is_unedited
 from ionian.model_check.prove.for_a_check import TIMEOUT, Load, task_for
 from ionian.model_check.prove.hints.hint_text import text_of
 from ionian.model_check.prove.hints.proof_hints import hints_file_of, hints_text
@@ -34,7 +35,7 @@ _MAX_FACTOR = 4
 def file_for_hints(protocol: type[Protocol]) -> Path:
     """The file that saving would write. Raises IonianError if that would destroy something."""
     file = hints_file_of(protocol)
-    if is_shipped(protocol.ir.place.file):
+    if is_shipped(protocol.ir.place.file) and is_unedited(protocol.ir.place.file):
         found = "--save-hints is for a spec in a file of your own"
         raise IonianError(f"{found}; for a shipped one, run `python -m ionian.generate hints`")
     if file.exists() and not _may_replace(file, protocol.ir.name):
