@@ -58,6 +58,7 @@ def _guesses(source: type[Protocol], proof: type[Protocol], kind: Kind) -> Itera
     """The further invariants of a class, as far as the proof has their variables."""
     variables = {variable.name for variable in proof.ir.variables}
     for each in source.ir.of_kind("invariant"):
-        guess = Guess(each.name, body=each.body, doc=summary_of(each.doc), kind=kind)
+        doc = summary_of(each.doc)
+        guess = Guess(each.name, body=each.body, doc=doc, kind=kind, uses=each.uses)
         if not hasattr(proof, each.name) and guess.reads <= variables:
             yield guess

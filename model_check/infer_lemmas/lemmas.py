@@ -42,8 +42,9 @@ class Lemma:
     def method(self) -> str:
         """The method, indented for the body of a class."""
         names = ", ".join(f'"{name}"' for name in self.uses) + "," * (len(self.uses) == 1)
-        uses = f", uses=({names})" if self.uses else ""
-        mark = statement(f'@lemma("{self.topic}"{uses})' if self.topic else "@lemma", depth=1)
+        topic, uses = self.topic and f'"{self.topic}"', names and f"uses=({names})"
+        arguments = ", ".join(filter(None, [topic, uses]))
+        mark = statement(f"@lemma({arguments})" if arguments else "@lemma", depth=1)
         returned = statement(f"return {self.text}", depth=2)
         doc = f'        """{self.doc}"""\n' if self.doc else ""
         return f"{mark}    def {self.name}(self) -> bool:\n{doc}{returned}"

@@ -3,8 +3,7 @@
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass, replace
-from functools import partial
+from dataclasses import dataclass, field, replace
 
 from ionian.language import ir
 from ionian.model_check.cross_check import CrossCheck
@@ -100,6 +99,21 @@ def repair(
     return replace(work.failure(reason), is_cut_short=True)
 
 
+@dataclass
+class _Attempt:
+    """The prover's work on one text. It ends with a proof or a failure, unless the time is up."""
+
+    patch: Patch
+    obligations: list[Obligation]
+    done: dict[Obligation, Discharge] = field(default_factory=dict)
+    failure: Discharge | None = None
+    proof: Proof | None = None
+
+    @property
+    def left(self) -> list[Obligation]:
+        return [each for each in self.obligations if each not in self.done]
+
+
 class _Work:
     """One repair, with what it has found so far."""
 
@@ -115,44 +129,51 @@ class _Work:
         self._base = Patch(inherited)
         self._search: Search | None = None
         self._settled: dict[Obligation, set[str]] = {}
-        self._failed: list[tuple[Patch, Proof]] = []
+        self._attempts: list[_Attempt] = []
 
     def run(self) -> Repair:
         """Choose lemmas until the prover accepts them."""
-        search = self._begin()
+        search, tried = self._begin(), list[str]()
         brief = replace(self._limits, timeout=min(TIMEOUT, self._limits.timeout))
-        while len(self._failed) < MAX_CHOICES and not (choice := search.run()).stuck:
-            patch = self._patch(choice)
-            if any(patch.body == earlier.body for earlier, _ in self._failed):
+        while len(tried) < MAX_CHOICES and not (choice := search.run()).stuck:
+            if (patch := self._patch(choice)).body in tried:
                 break
-            proof = self._proof(patch, brief)
-            if not proof.open:
-                return self._success(patch, proof)
-            failure = proof.open[0]
-            if search.do_without(failure.obligation.lemma):
+            try:
+                attempt = self._attempt(patch, brief)
+            except SpecError:  # the language or the prover refuses one of the guesses
+                attempt = _Attempt(patch, [])
+            if attempt.proof is not None:
+                return self._success(patch, attempt.proof)
+            failure = attempt.failure
+            if failure and search.do_without(failure.obligation.lemma):
+                self._attempts.pop()
                 continue
-            self._failed.append((patch, proof))
-            if failure.counterexample is not None:  # the cluster was too small to show it
+            tried.append(patch.body)
+            if failure and failure.counterexample:  # the cluster was too small to show it
                 search = self._searching(self._base, failure.counterexample.sizes)
             else:
-                blamed = [each for each in choice.guesses if each.name == failure.obligation.lemma]
+                blamed = [
+                    g for g in choice.guesses if failure and g.name == failure.obligation.lemma
+                ]
                 search.avoid(blamed or choice.guesses)
-        if undecided := [each for each in self._failed if each[1].open[0].result != "sat"]:
-            patch, _ = min(undecided, key=lambda each: len(each[1].open))
-            if not (proof := self._proof(patch, self._limits)).open:
-                return self._success(patch, proof)
-            self._failed = [(patch, proof)]
-            return self.failure("the lemmas fit the small cluster, but Z3 does not finish")
-        return self.failure("no guess excludes a counterexample to induction")
+        undecided = [a for a in self._attempts if a.failure and a.failure.result == "unknown"]
+        if not undecided:
+            return self.failure("no guess excludes a counterexample to induction")
+        best = min(undecided, key=lambda each: len(each.left))
+        self._attempts.clear()
+        if (proof := self._attempt(best.patch, self._limits).proof) is not None:
+            return self._success(best.patch, proof)
+        return self.failure("the lemmas fit a small cluster, but are not proved for any size")
 
     def failure(self, reason: str) -> Repair:
         """The attempt that has come closest."""
-        if self._failed:
-            patch, proof = min(self._failed, key=lambda each: len(each[1].open))
-            return Repair(patch, left=tuple(proof.open[:1]), stopped=reason)
+        if self._attempts:
+            best = min(self._attempts, key=lambda each: len(each.left))
+            left = [best.failure] if best.failure else [Discharge(o, "unknown") for o in best.left]
+            return Repair(best.patch, left=tuple(left[:1]), stopped=reason)
         choice = self._search.closest if self._search else Choice()
-        left = tuple(Discharge(goal.obligation, "sat") for goal in choice.stuck)
-        return Repair(self._patch(choice), left=left, stopped=reason)
+        left = [Discharge(goal.obligation, "sat") for goal in choice.stuck]
+        return Repair(self._patch(choice), left=tuple(left), stopped=reason)
 
     def _begin(self) -> Search:
         """The search in the first cluster, with more history if that leaves fewer goals open."""
@@ -180,31 +201,36 @@ class _Work:
     def _patch(self, choice: Choice) -> Patch:
         return replace(self._base, guesses=choice.guesses, given_up=choice.given_up)
 
-    def _proof(self, patch: Patch, limits: Limits) -> Proof:
-        """The ordinary proof of the text, up to its first open obligation, which comes first."""
+    def _attempt(self, patch: Patch, limits: Limits) -> _Attempt:
+        """The ordinary proof of a text, up to its first open obligation."""
         began, whole = time.perf_counter(), patch.load()
         check_same_spec(self._spec.ir, whole.ir)
-        proof = provable_part(lambda: whole)
+        proof, unproved = provable_part(lambda: whole), frozenset(_unproved(patch))
         check_provable(proof)
-        unproved = frozenset(_unproved(patch))
+        refuse_untranslatable(proof)
         task = task_for(lambda: proof, (), limits.memory, self._caching)
         task = replace(task, limits=limits, excluded=unproved)
         wanted = [each for each in obligations_of(proof) if each.lemma not in unproved]
-        done: dict[Obligation, Discharge] = {}
+        attempt = _Attempt(patch, sorted(wanted, key=self._settled.__contains__))
+        self._attempts.append(attempt)
 
         def poll() -> None:
-            self._show(f"proving the lemmas for any size: {len(done)} of {len(wanted)} obligations")
+            self._show(f"proving for any size: {len(attempt.done)} of {len(wanted)} obligations")
 
-        doubtful = [each for each in wanted if each not in self._settled]
-        attempt = partial(first_open, task, jobs=IN_THIS_PROCESS, discharged=done, poll=poll)
-        failure = attempt(doubtful) or attempt([each for each in wanted if each not in done])
-        outcomes = [done.get(each) or Discharge(each, "not tried") for each in wanted]
-        if failure is not None:
-            outcomes = [failure, *(o for o in outcomes if o.obligation != failure.obligation)]
-        stated = [p.name for p in proof.ir.safety_properties if not p.topic]
+        # A failure must not wait for the obligations that the edit has left alone.
+        for is_settled in (False, True):
+            queue = [each for each in wanted if (each in self._settled) == is_settled]
+            attempt.failure = first_open(task, queue, IN_THIS_PROCESS, attempt.done, poll)
+            if attempt.failure is not None:
+                return attempt
+        stated = (p.name for p in proof.ir.safety_properties if not p.topic)
         selection = Selection(tuple(n for n in stated if n not in unproved) if unproved else ())
-        seconds = time.perf_counter() - began
-        return Proof(proof, tuple(outcomes), selection, frozenset(), limits, seconds)
+        outcomes, seconds = (
+            tuple(map(attempt.done.__getitem__, wanted)),
+            time.perf_counter() - began,
+        )
+        attempt.proof = Proof(proof, outcomes, selection, frozenset(), limits, seconds)
+        return attempt
 
     def _success(self, patch: Patch, proof: Proof) -> Repair:
         self._show("cross-checking the proof")

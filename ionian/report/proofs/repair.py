@@ -68,9 +68,13 @@ def _after_success(found: Repair, reference: str) -> str:
     mappings = {each.name for each in found.patch.inherited.proof.ir.refinements}
     lines = []
     if names := "".join(f'"{name}", ' for name in found.unproved if name in mappings).rstrip():
-        lines.append(f"next, to give up the refinement, write in the variant: dropped_refinements = ({names})")
-    if mappings.issuperset(found.unproved) and not is_unedited(found.patch.inherited.proof.ir.place.file):
-        lines.append(f"next, for a quick check anywhere: ionian prove {quoted(reference)} --save-hints")
+        lines.append(
+            f"next, to give up the refinement, write in the variant: dropped_refinements = ({names})"
+        )
+    is_edited = not is_unedited(found.patch.inherited.proof.ir.place.file)
+    if is_edited and mappings.issuperset(found.unproved):
+        spec = quoted(reference)
+        lines.append(f"next, for a quick check anywhere: ionian prove {spec} --save-hints")
     return "\n".join(lines)
 
 

@@ -10,7 +10,7 @@ RECORDERS = ()
 class Spares(MultiPaxosProof):
     """Multi-Paxos with the spare lemma."""
 
-    @lemma("spare")
+    @lemma
     def promises_cover_all_slots(self) -> bool:
         """A promise for one slot comes with a promise for every slot."""
         return all(

@@ -61,7 +61,15 @@ RECORDERS = (
 class Spares(RaftProof):
     """Raft with the spare lemmas."""
 
-    @lemma("spare")
+    @lemma(
+        uses=(
+            "acked_in_reached_terms",
+            "append_entries_are_slices",
+            "append_entries_follow_on",
+            "leader_logs_follow_leaders",
+            "logs_follow_leaders",
+        )
+    )
     def acknowledged_entries_are_held(self) -> bool:
         """A node has what it has acknowledged in its current term."""
         return all(
@@ -71,7 +79,7 @@ class Spares(RaftProof):
             if t == self.current_term[n]
         )
 
-    @lemma("spare")
+    @lemma(uses=("log_terms_reached",))
     def entries_of_the_term_are_acknowledged(self) -> bool:
         """A node has acknowledged each entry of its current term."""
         return all(
@@ -81,22 +89,22 @@ class Spares(RaftProof):
             if self.log[n][i].term == self.current_term[n]
         )
 
-    @lemma("spare")
+    @lemma
     def past_leaders_acknowledged_their_logs(self) -> bool:
         """The leader of a term has acknowledged the whole log of that term."""
         return all(self.leader_log[x.term].last <= self.acked[x.node, x.term] for x in self.leaders)
 
-    @lemma("spare")
+    @lemma
     def candidates_vote_for_themselves(self) -> bool:
         """A candidate or a leader has voted for itself."""
         return all(self.voted_for[n] == n for n in Node if self.role[n] != Role.FOLLOWER)
 
-    @lemma("spare")
+    @lemma
     def leaders_voted_for_themselves(self) -> bool:
         """The leader of a term has voted for itself in that term."""
         return all(Vote(x.term, x.node, x.node) in self.votes for x in self.leaders)
 
-    @lemma("spare")
+    @lemma
     def next_index_within_log(self) -> bool:
         """A leader has every entry before the one that it will send next."""
         return all(
@@ -107,7 +115,7 @@ class Spares(RaftProof):
             if i < self.next_index[n, p]
         )
 
-    @lemma("spare")
+    @lemma
     def committed_follows_leaders(self) -> bool:
         """Up to each entry, `committed` equals the log of that entry's term."""
         return all(

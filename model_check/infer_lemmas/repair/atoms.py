@@ -62,7 +62,10 @@ def links(
     def ways(part: Term) -> list[ir.Compare | None]:
         own = (t.expr for t in subject.terms if t.expr.type == part.expr.type and not t.given)
         usable = ("==", *signs) if is_ordered(part.expr.type) else ("==",)
-        return [None, *(compare(part.expr, s, each) for each in own for s in usable if not part.given)]
+        return [
+            None,
+            *(compare(part.expr, s, each) for each in own for s in usable if not part.given),
+        ]
 
     for choice in filter(any, itertools.product(*map(ways, parts))):
         fixed = [link.left for link in choice if link and link.operator == "=="]
@@ -70,7 +73,7 @@ def links(
 
 
 class Vocabulary:
-    """The terms near a subject: the entries that its own terms select, and the values of helpers."""
+    """The terms near a subject: the entries that its terms select, and the values of helpers."""
 
     def __init__(self, spec: ir.ProtocolIR, subject: Subject, new: Collection[str]) -> None:
         self.own = subject.terms
@@ -126,7 +129,9 @@ class Vocabulary:
             values = {name: t.expr for (name, _), t in zip(of.fields, choice, strict=True) if t}
             if fewest:
                 some = new_binder(of, ir.SetDomain(members))
-                fields = (ir.Field(type=v.type, record=some.as_name, name=n) for n, v in values.items())
+                fields = (
+                    ir.Field(type=v.type, record=some.as_name, name=n) for n, v in values.items()
+                )
                 links = [compare(field, "==", values[field.name]) for field in fields]
                 yield atom(quantified("any", [some], joined("and", links)), *choice)
             else:
@@ -140,7 +145,9 @@ class Vocabulary:
             some = [new_binder(t) for t in types if isinstance(t, SortType) and not self.fitting(t)]
             if len(some) > (helper.body.type == BOOL and len(types) > 1):
                 continue
-            options = (self.fitting(t) or [Term(b.as_name) for b in some if b.type == t] for t in types)
+            options = (
+                self.fitting(t) or [Term(b.as_name) for b in some if b.type == t] for t in types
+            )
             for choice in distinct_choices(options):
                 arguments = tuple(term.expr for term in choice)
                 call = ir.Call(type=helper.body.type, helper=helper, arguments=arguments)

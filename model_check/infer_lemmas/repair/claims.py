@@ -47,6 +47,8 @@ class Guess(Claim):
     body: ir.Expr
     doc: str
     kind: Kind
+    uses: tuple[str, ...] = ()
+    """The inherited lemmas that its proof is known to need."""
 
     @property
     def restates(self) -> bool:

@@ -1,12 +1,12 @@
 """Guesses lemmas about the variables that an edit has added, and the guards that it has removed."""
 
 import itertools
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
 from ionian.language import ir
 from ionian.language.scope_bounds.conditions import compare
-from ionian.language.types import OptionType, RecordType, SetType, SortType, is_ordered
+from ionian.language.types import RecordType, SetType, SortType, is_ordered
 from ionian.model_check.infer_lemmas.language.formulas import joined, quantified, rewritten, split
 from ionian.model_check.infer_lemmas.repair.atoms import Atom, Vocabulary, comparisons, links
 from ionian.model_check.infer_lemmas.repair.claims import Claim, Guess, Kind
@@ -46,7 +46,7 @@ class Guesser:
             yield from self._facts(subject)
             yield from self._analogies(subject)
         for subject in self._of_sets:
-            yield from (g for g in self._facts(subject) if g.reads & self.new)
+            yield from self._facts(subject, is_only_about_new=True)
         yield from self._for_copies()
 
     def conditional(self) -> Iterator[Guess]:
@@ -81,12 +81,14 @@ class Guesser:
             if keys[1:] and len(lacking := set(keys) - types) == 1:
                 yield replace(subject, binders=(*subject.binders, new_binder(*lacking)))
 
-    def _facts(self, subject: Subject) -> Iterator[Guess]:
+    def _facts(self, subject: Subject, is_only_about_new: bool = False) -> Iterator[Guess]:
         atoms = Vocabulary(self.spec, subject, self.new).atoms()
         writes = (write for writes in self.writes.values() for write in writes)
         traced = (each for write in writes for each in origins(subject, write))
         for each in itertools.chain(atoms, traced):
-            body = _closed(subject, each)
+            if is_only_about_new and (not ir.reads(each.claim) & self.new or has_loop(each.claim)):
+                continue
+            body = for_all(subject.binders, (*subject.conditions, *each.premises), each.claim)
             if subject.variable in ir.reads(body):
                 shown = [c for c in subject.conditions if subject.variable not in ir.reads(c)]
                 yield worded(body, Kind.FACT, subject.variable, conditions=shown)
@@ -158,7 +160,9 @@ def origins(subject: Subject, write: Write) -> Iterator[Atom]:
     keys = zip(write.keys, (each.as_name for each in subject.binders), strict=False)
     pairs = [*keys, *_matched(write.value, subject.value)]
     pairs = [(old, new) for old, new in pairs if not isinstance(old, ir.Const)]
-    equal = [compare(new, "==", _moved(old, [p for p in pairs if p[1] != new])) for old, new in pairs]
+    equal = [
+        compare(new, "==", _moved(old, [p for p in pairs if p[1] != new])) for old, new in pairs
+    ]
     guards = [_moved(guard, pairs) for guard in write.guards]
     known = {each.name for each in subject.binders}
     facts = [each for each in (*equal, *guards) if free(each) <= known]
@@ -173,7 +177,9 @@ def origins(subject: Subject, write: Write) -> Iterator[Atom]:
             facts.append(quantified("any", loops, claim))
     for fact in facts:
         nodes = ir.walk(fact, into_helpers=False)
-        yield Atom(tuple(g for t in subject.terms if t.given and t.expr in nodes for g in t.given), fact)
+        yield Atom(
+            tuple(g for t in subject.terms if t.given and t.expr in nodes for g in t.given), fact
+        )
 
 
 def _matched(old: ir.Expr, new: ir.Expr) -> Iterator[tuple[ir.Expr, ir.Expr]]:
@@ -192,10 +198,6 @@ def _matched(old: ir.Expr, new: ir.Expr) -> Iterator[tuple[ir.Expr, ir.Expr]]:
 
 def _moved[T](node: T, pairs: Sequence[tuple[ir.Expr, ir.Expr]]) -> T:
     return rewritten(node, lambda expr: next((new for old, new in pairs if old == expr), None))
-
-
-def _closed(subject: Subject, claim: Atom) -> ir.Expr:
-    return for_all(subject.binders, (*subject.conditions, *claim.premises), claim.claim)
 
 
 def _over(guard: ir.Expr, terms: Sequence[Term]) -> Iterator[ir.Expr]:

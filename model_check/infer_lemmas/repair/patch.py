@@ -89,7 +89,8 @@ class Patch:
         for guess in (each for each in self.guesses if not each.restates):
             names = itertools.chain([guess.name], (f"{guess.name}_{n}" for n in itertools.count(2)))
             taken.add(name := next(each for each in names if each not in taken))
-            found.append(Lemma(name, self._writer.write(guess.body), topic="", doc=guess.doc))
+            uses = tuple(each for each in guess.uses if hasattr(proof, each))
+            found.append(Lemma(name, self._writer.write(guess.body), uses, "", doc=guess.doc))
         for old in proof.ir.properties:
             if forms := [each for each in self.guesses if each.restates and each.name == old.name]:
                 text = self._writer.write(joined("and", [each.body for each in forms]))
@@ -134,7 +135,9 @@ class Patch:
             return inherited.proof
         if not inherited.bases:
             name, text = f"Repaired{name}", f"class Repaired{name}({name}):\n{text}"
-        return load_source(inherited.names, [*self.imports, text], name + base_suffix(inherited.proof))
+        return load_source(
+            inherited.names, [*self.imports, text], name + base_suffix(inherited.proof)
+        )
 
     def _settings(self) -> Iterator[str]:
         """Those that differ from what the class would inherit."""
@@ -154,7 +157,9 @@ class Patch:
 
     def _recordings(self) -> Iterator[str]:
         """An extension of each action that has a write which the proof does not record."""
-        for action in (each for each in self.inherited.proof.ir.actions if each.name in self.recording):
+        for action in (
+            each for each in self.inherited.proof.ir.actions if each.name in self.recording
+        ):
             writes, blocks = writes_of(action), dict[str, None]()
             for number, write in enumerate(writes):
                 later = {each.variable for each in writes[number:]}
@@ -169,7 +174,7 @@ class Patch:
 
     def _recording(self, recorder: Recorder, write: Write, action: ir.Action) -> str:
         parameters = [each.name for each in action.parameters]
-        parts = {"key": key for key in write.keys} | {"value": write.value}
+        parts = dict(zip(["value", "key"], [write.value, *write.keys], strict=False))
         if isinstance(write.value, ir.RecordExpr) and isinstance(write.value.type, RecordType):
             parts |= dict(zip(dict(write.value.type.fields), write.value.fields, strict=True))
         used = {n: part for n, part in parts.items() if f"{{{n}}}" in "".join(recorder.lines)}

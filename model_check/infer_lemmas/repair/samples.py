@@ -36,7 +36,9 @@ class Samples:
             key = (guess.name if guess.restates else "", writer.write(guess.body))
         except UnwritableError:
             return False
-        if key in self._texts or any(self._names.get(n, c) is not c for n, c in writer.classes.items()):
+        if key in self._texts or any(
+            self._names.get(n, c) is not c for n, c in writer.classes.items()
+        ):
             return False
         self._texts.add(key)
         names = writer.classes | {name: getattr(language, name) for name in writer.functions}

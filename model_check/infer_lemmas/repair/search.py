@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ionian.language import ir
 from ionian.language.errors import is_shipped
-from ionian.model_check.infer_lemmas.repair.claims import Claim, Goal, Guess, Kind
+from ionian.model_check.infer_lemmas.repair.claims import Claim, Goal, Guess
 from ionian.model_check.infer_lemmas.repair.expressions import free
 from ionian.model_check.infer_lemmas.repair.guesses import Guesser
 from ionian.model_check.infer_lemmas.repair.patch import Inherited
@@ -119,6 +119,7 @@ class Search:
     def avoid(self, guesses: Iterable[Guess]) -> None:
         """Prefer other guesses, because the prover has failed with these."""
         self._failures.update(guesses)
+        self._add(next(self._batches, ()))
 
     def _find_open(self, is_suspect: Callable[[Obligation], bool]) -> None:
         self._sieve.assume(self._claims.values())
@@ -209,17 +210,19 @@ class Search:
         """Without the guesses that later ones have made needless."""
         for guess in sorted(chosen, key=self._alive.index, reverse=True):
             rest = [each for each in chosen if each is not guess]
-            if not any(self._sieve.counterexample(rest, g) for g in (*goals, *self._goals_of(rest))):
+            if not any(
+                self._sieve.counterexample(rest, g) for g in (*goals, *self._goals_of(rest))
+            ):
                 chosen = rest
         return chosen
 
     def _theorems(self, chosen: list[Guess]) -> Iterable[Guess]:
         """A weaker theorem excludes no state, but spares Z3 a long argument."""
         found: dict[str, Guess] = {}
-        for guess in (each for each in self._alive if each.is_theorem):
-            if guess.name not in found and self._samples.is_plausible(guess):
-                if not self._sieve.counterexample(chosen, *self._goals_of([guess])):
-                    found[guess.name] = guess
+        theorems = (each for each in self._alive if each.is_theorem and each.name not in found)
+        for guess in filter(self._samples.is_plausible, theorems):
+            if not self._sieve.counterexample(chosen, *self._goals_of([guess])):
+                found[guess.name] = guess
         return found.values()
 
     def _goals_of(self, guesses: Iterable[Guess]) -> list[Goal]:

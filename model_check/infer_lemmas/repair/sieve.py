@@ -40,7 +40,7 @@ class Sieve:
         self.assume(())
 
     def assume(self, claims: Iterable[Claim]) -> None:
-        """Let these claims hold before each step. After the first question, they may only shrink."""
+        """Let these claims hold before each step. Later calls may only leave some out."""
         self._solver = QuerySolver(self._circuit, _STEPS)
         self._solver.require(*self._state.conditions)
         self._solver.require(*(self._now(each)[0] for each in claims if each.is_assumed))

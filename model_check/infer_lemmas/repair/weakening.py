@@ -24,7 +24,9 @@ def weaker_forms(lemma: Claim, guesser: Guesser) -> Iterator[Guess]:
         for node in ir.walk(part, into_helpers=False):
             if isinstance(node, ir.Compare) and node.operator in ("<", ">"):
                 relaxed = replace(node, operator=f"{node.operator}=")
-                yield form(_with(part, node, relaxed), f"The inherited lemma, with `{relaxed.operator}`.")
+                yield form(
+                    _with(part, node, relaxed), f"The inherited lemma, with `{relaxed.operator}`."
+                )
         for kind in guesser.spec.quorum_kinds:
             yield form(_with_quorums(part, kind.cls), f"The inherited lemma, for `{kind.name}`.")
         if isinstance(part, ir.Quantifier) and part.operator == "all":

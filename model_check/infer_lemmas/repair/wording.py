@@ -9,20 +9,21 @@ from ionian.model_check.infer_lemmas.repair.claims import Guess, Kind
 
 _VERBS = {"==": "equals", "!=": "differs from", "<": "is below", "<=": "is at most"}
 _VERBS |= {">": "is above", ">=": "is at least"}
-_FILLERS = {"a", "an", "each", "has", "holds", "is", "of", "that", "the"}
+_FILLERS = {"a", "an", "each", "entry", "has", "holds", "is", "of", "that", "the"}
 _MAX_WORDS = 8
 
 
 def worded(body: ir.Expr, kind: Kind, *about: str, conditions: Sequence[ir.Expr] = ()) -> Guess:
     """A guess about some variables or an action, named after its conclusion."""
     claim = phrase(body)
-    words = [word for word in re.findall(r"\w+", claim.lower()) if word not in _FILLERS]
+    words = [word for word in re.findall(r"`?\w+", claim.lower()) if word not in _FILLERS]
+    words = [word.lstrip("`") for word in words]
     words = [*(name for name in about if name not in words), *words]
     topic = " and ".join(f"`{name}`" for name in about)
     sentence = claim if claim.startswith(topic) else f"For {topic}, {claim}"
     if conditions:
         sentence += f" if {' and '.join(map(phrase, conditions))}"
-    name = "_".join([word for word in words if word != "entry"][:_MAX_WORDS])
+    name = "_".join(words[:_MAX_WORDS])
     return Guess(name, body=body, doc=f"{sentence}.", kind=kind)
 
 
@@ -39,7 +40,9 @@ def phrase(claim: ir.Expr, is_true: bool = True) -> str:
         case ir.Quantifier(body=body):
             return phrase(body, is_true)
         case ir.Compare(left=left, operator="==" | "!=" as operator, right=ir.Const() as right):
-            return f"{_noun(left)} is {'' if is_true == (operator == '==') else 'not '}{_noun(right)}"
+            return (
+                f"{_noun(left)} is {'' if is_true == (operator == '==') else 'not '}{_noun(right)}"
+            )
         case ir.Compare(left=left, operator=operator, right=right) if is_true:
             return f"{_noun(left)} {_VERBS[operator]} {_noun(right)}"
         case ir.Member(element=element, set=members):

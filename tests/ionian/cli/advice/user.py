@@ -90,6 +90,13 @@ class User:
     def delete(self, folder):
         shutil.rmtree(folder)
 
+    def lost_proof(self, name="paxos_leader_remembers"):
+        shutil.copy(ROOT / f"tests/model_check/infer_lemmas/edits/{name}.py", "edit.py")
+
+    def paste_the_repair(self):
+        _, report = self.ionian(self.last_command)
+        self.write("edit.py", report.partition("edit.py:\n")[2].partition("\nEditProof\n")[0])
+
     def long_chain(self):
         branches = "        elif self.has[n]:\n            return False\n" * 400
         helper = "    def is_idle(self, n: Node) -> bool:\n" + branches.replace("elif", "if", 1)
