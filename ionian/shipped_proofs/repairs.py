@@ -8,6 +8,7 @@ from dataclasses import replace
 from ionian.language.unedited import is_unedited
 from ionian.model_check.infer_lemmas.repair.claims import Guess, Kind
 from ionian.model_check.infer_lemmas.repair.patch import Inherited
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.shared.loading.specs import split_base
 from ionian.model_check.shared.running.trace import shipped_name
 from ionian.model_check.shared.words.wording import summary_of
@@ -28,7 +29,8 @@ def inherited_by(reference: str, candidates: type[Protocol] | None = None) -> In
     joined, proof = with_all_lemmas(written), with_all_lemmas(find_proof(reference))
     if not extends_shipped_proof(joined) or not issubclass(joined, written):
         return None
-    parent = next(each for each in proof.__mro__ if each.__module__.startswith("ionian.proofs."))
+    bases = (each for each in proof.__mro__ if issubclass(each, Protocol))
+    shipped = next(each for each in bases if each.__module__.startswith("ionian.proofs."))
     spares = [*_guesses(candidates, proof, Kind.OFFERED)] if candidates else []
     recorders = ()
     for name in (name for name in map(shipped_name, proof.__mro__) if name in _WITH_SPARES):
@@ -47,7 +49,7 @@ def inherited_by(reference: str, candidates: type[Protocol] | None = None) -> In
         written=written,
         bases=() if joined is written else joined.__bases__,
         proof=proof,
-        parent=parent if is_unedited(parent.ir.place.file) else None,
+        parent=provable_part(lambda: shipped).ir if is_unedited(shipped.ir.place.file) else None,
         required=frozenset(properties & proved_as_shipped(proof)),
         spares=tuple(spares),
         recorders=recorders,

@@ -190,9 +190,8 @@ class _Work:
     def _searching(self, base: Patch, sizes: dict[str, int] | None = None) -> Search:
         inherited = base.inherited
         proof = provable_part(base.load if base.recording else lambda: inherited.proof)
-        parent = inherited.parent and provable_part(lambda: inherited.parent).ir
         if sizes is None:
-            hints = read_hints(proof)
+            hints, parent = read_hints(proof), inherited.parent
             self._settled = settled_obligations(proof, parent, hints, self._caching, self._show)
         cluster = proof(Scope(**(sizes or _first_sizes(proof))))
         self._search = Search(inherited, cluster, self._settled, self._show)

@@ -69,7 +69,7 @@ def _after_success(found: Repair, reference: str) -> str:
     lines = []
     if names := "".join(f'"{name}", ' for name in found.unproved if name in mappings).rstrip():
         lines.append(
-            f"next, to give up the refinement, write in the variant: dropped_refinements = ({names})"
+            f"next, to give that up, write in the variant: dropped_refinements = ({names})"
         )
     is_edited = not is_unedited(found.patch.inherited.proof.ir.place.file)
     if is_edited and mappings.issuperset(found.unproved):

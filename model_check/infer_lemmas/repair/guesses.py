@@ -79,7 +79,7 @@ class Guesser:
         types = {term.expr.type for term in subject.terms}
         for keys in dict.fromkeys(v.keys for v in self.spec.variables if v.name in self.new):
             if keys[1:] and len(lacking := set(keys) - types) == 1:
-                yield replace(subject, binders=(*subject.binders, new_binder(*lacking)))
+                yield replace(subject, binders=(*subject.binders, new_binder(lacking.pop())))
 
     def _facts(self, subject: Subject, is_only_about_new: bool = False) -> Iterator[Guess]:
         atoms = Vocabulary(self.spec, subject, self.new).atoms()

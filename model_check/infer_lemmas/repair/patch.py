@@ -51,7 +51,7 @@ class Inherited:
     written: type[Protocol]
     bases: tuple[type[Protocol], ...]
     proof: type[Protocol]
-    parent: type[Protocol] | None
+    parent: ir.ProtocolIR | None
     required: frozenset[str]
     spares: tuple[Guess, ...] = ()
     recorders: tuple[Recorder, ...] = ()

@@ -60,7 +60,7 @@ class Search:
         self._wanted = with_supports(self._claims.keys() - self._lemmas, hints)
         """With the added invariants and the refinements, which are given up if nothing helps."""
         proved = [c for c in claims if c.is_assumed and c.name in {o.lemma for o in hints}]
-        parent = inherited.parent.ir if inherited.parent else spec
+        parent = inherited.parent or spec
         old = {v.name for v in parent.variables} if inherited.parent else _read_by(proved)
         new = [variable.name for variable in spec.variables if variable.name not in old]
         self._guesser = Guesser(spec, parent, new, proved)

@@ -61,6 +61,9 @@ def _unchanged(spec: ir.ProtocolIR, parent: ir.ProtocolIR | None) -> set[str]:
     """The names of the parts that two specs share. Other quorums change the meaning of all."""
     if parent is None or spec.meetings != parent.meetings:
         return set()
-    old = (parent.init, *parent.actions, *parent.properties, *parent.refinements, *parent.variables)
-    new = (spec.init, *spec.actions, *spec.properties, *spec.refinements, *spec.variables)
-    return {IMPLICATION, DEFINED, *(part.name for part in new if part in old)}
+    old = _parts(parent)
+    return {IMPLICATION, DEFINED, *(part.name for part in _parts(spec) if part in old)}
+
+
+def _parts(spec: ir.ProtocolIR) -> list[ir.Action | ir.Property | ir.Refinement | ir.Variable]:
+    return [spec.init, *spec.actions, *spec.properties, *spec.refinements, *spec.variables]
