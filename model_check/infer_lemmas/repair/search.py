@@ -83,10 +83,9 @@ class Search:
         while (choice := self._choose()).stuck:
             stuck = {goal.claim.name for goal in choice.stuck}
             self.closest = self.closest if self._weakenings else choice
-            # No guess saves a claim that is false. The first batch is needed in any case.
+            # A claim that is false goes first. The others may only be stuck because of it.
             false = {g.claim.name for g in choice.stuck if self._samples.refutes(g.claim)}
-            may_help = stuck & self._wanted and not (false and self._guesses)
-            if may_help and (batch := next(self._batches, None)) is not None:
+            if stuck & self._wanted and (batch := next(self._batches, None)) is not None:
                 self._add(batch)
             elif not (lost := false or stuck) & self._needed:
                 self._give_up(lost)
@@ -136,7 +135,9 @@ class Search:
         actions = dict.fromkeys(goal.action for goal in self.open)
         yield itertools.chain(self._guesser.conditional(), *map(self._guesser.lost_guards, actions))
         yield self._guesser.with_partners(_read_by(goal.claim for goal in self.open))
-        yield self._guesser.about_old(actions)
+        # The others also serve a weaker lemma. These would only try to save a false one.
+        if not any(self._samples.refutes(goal.claim) for goal in self.open):
+            yield self._guesser.about_old(actions)
 
     def _add(self, batch: Iterable[Guess]) -> None:
         """Add some guesses. One that was not inductive may be so with these."""
