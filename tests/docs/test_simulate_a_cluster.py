@@ -37,14 +37,14 @@ def test_a_saved_history_has_all_operations(tmp_path, monkeypatch, capsys):
     assert_shown(
         "LINEARIZABLE  1 run of multi-paxos: clients saw one consistent key-value store\n"
         "checked: 5 nodes, 6 injected faults; afterwards, clients were served\n"
-        "3,870 client operations: 3,870 answered, 0 refused, 0 without an answer\n"
+        "3,737 client operations: 3,737 answered, 0 refused, 0 without an answer\n"
         f"not covered: other seeds\nnext: ionian {check}\n",
         capsys.readouterr().out,
     )
     assert run(check.split()) == 0
     assert_shown(
         "LINEARIZABLE  history.ndjson: clients saw one consistent key-value store\n"
-        "checked: 3,870 operations in 0 s\n",
+        "checked: 3,737 operations in 0 s\n",
         capsys.readouterr().out,
     )
 
