@@ -1,6 +1,6 @@
 """Hosts and the links between them. Every event is a method call, which is recorded."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from ionian.conformance.oracles.elections import Elections
@@ -105,11 +105,11 @@ class DrivenCluster:
         self.requests += count
         return host.proposed_index if self._accepts(events.ProposeBatch(n, commands)) else None
 
-    def propose_together(self, n: int, commands: list[bytes]) -> bool:
+    def propose_together(self, n: int, commands: Sequence[bytes]) -> bool:
         """These commands arrive as one batch. Returns whether the node accepts them."""
         if self.hosts[n].node is None:
             return False
-        self._note("propose_together", n, commands)
+        self._note("propose_together", n, tuple(commands))  # a move must be hashable
         self.requests += len(commands)
         return self._accepts(events.ProposeBatch(n, list(commands)))
 

@@ -151,7 +151,7 @@ def demand_any_commands(c: ScriptedCluster, other: ScriptedCluster, n: int) -> N
 
     for batch in _IRREGULAR_BATCHES:
         if batch[1:]:
-            other.propose_together(n, list(batch))
+            other.propose_together(n, batch)
         else:
             other.propose(n, batch[0])
         sent += batch

@@ -15,7 +15,7 @@ from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.scenarios import RUNS
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.replay import Play
-from ionian.impl.raft import replication
+from ionian.impl.raft import Raft, replication
 from ionian.impl.raft.messages import RequestVote
 from ionian.report.implementations.conformance import print_failure
 from tests.conformance.mutants.catalogue import named
@@ -150,3 +150,23 @@ def _some_trouble_and_a_command(c):
     c.elect(1)
     c.propose(1)
     c.calm(5)
+
+
+@pytest.mark.slow
+@pytest.mark.inside
+def test_a_run_with_a_given_batch_is_shortened(monkeypatch):
+    cluster = RaftCluster(3)
+    cluster.stabilize()
+    cluster.propose_together(1, [b"a", b"b"])
+    play = cluster.play()
+    propose_batch = Raft.propose_batch
+
+    def with_a_bug(node, commands):
+        assert b"b" not in commands
+        return propose_batch(node, commands)
+
+    monkeypatch.setattr(Raft, "propose_batch", with_a_bug)
+    failure = Failure(play.replay()[0], play, len(play.moves))
+    shorter = shorten(failure, RUNS).play.moves
+    assert shorter[-1] == ("propose_together", 1, (b"a", b"b"))
+    assert len(shorter) < len(play.moves)
