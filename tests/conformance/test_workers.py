@@ -14,7 +14,8 @@ from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
 from ionian.spec.language import IonianError
 
-PAXOS = replace(IMPLEMENTATIONS["paxos"], brief_runs=1)
+PAXOS = replace(IMPLEMENTATIONS["paxos"], brief_runs=1, quick_extras={})
+"""The seeds 2 to 4 have no runs of the short test, so each of them is one job."""
 PASSED = Outcome(1, 1)
 FAILED = Outcome(1, 1, Failure(ValueError("wrong"), Play(PAXOS.cluster, 3, 0, {}), 0))
 
