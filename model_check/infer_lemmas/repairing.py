@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from ionian.language import ir
 from ionian.model_check.cross_check import CrossCheck
 from ionian.model_check.infer_lemmas.refuting import refute
+from ionian.model_check.infer_lemmas.repair.claims import Guess
 from ionian.model_check.infer_lemmas.repair.patch import Inherited, Patch
 from ionian.model_check.infer_lemmas.repair.search import Choice, Search
 from ionian.model_check.infer_lemmas.repair.suspects import settled_obligations
@@ -130,6 +131,7 @@ class _Work:
         self._search: Search | None = None
         self._settled: dict[Obligation, set[str]] = {}
         self._attempts: list[_Attempt] = []
+        self._tried_orders: set[Guess] = set()
 
     def run(self) -> Repair:
         """Choose lemmas until the prover accepts them."""
@@ -140,10 +142,11 @@ class _Work:
                 break
             try:
                 attempt = self._attempt(patch, brief)
+                attempt = self._with_orders(attempt, search, choice, brief) or attempt
             except SpecError:  # the language or the prover refuses one of the guesses
                 attempt = _Attempt(patch, [])
             if attempt.proof is not None:
-                return self._success(patch, attempt.proof)
+                return self._success(attempt.patch, attempt.proof)
             failure = attempt.failure
             if failure and search.do_without(failure.obligation.lemma):
                 self._attempts.pop()
@@ -230,6 +233,20 @@ class _Work:
         )
         attempt.proof = Proof(proof, outcomes, selection, frozenset(), limits, seconds)
         return attempt
+
+    def _with_orders(
+        self, first: _Attempt, search: Search, choice: Choice, limits: Limits
+    ) -> _Attempt | None:
+        """A proof with the orders that no small cluster needs, if Z3 has not decided without."""
+        if first.failure is None or first.failure.result != "unknown":
+            return None
+        more = search.orders_for(first.failure.obligation.action, choice)
+        if self._tried_orders.issuperset(more):
+            return None
+        self._tried_orders.update(more)
+        attempt = self._attempt(replace(first.patch, guesses=(*choice.guesses, *more)), limits)
+        self._attempts.pop()
+        return attempt if attempt.proof is not None else None
 
     def _success(self, patch: Patch, proof: Proof) -> Repair:
         self._show("cross-checking the proof")

@@ -9,7 +9,7 @@ from ionian.language import ir
 from ionian.language.scope_bounds.conditions import TRUE
 from ionian.language.scope_bounds.inlining import with_parts
 from ionian.language.types import RecordType, Type
-from ionian.model_check.infer_lemmas.language.formulas import joined, negated, quantified
+from ionian.model_check.infer_lemmas.language.formulas import joined, negated, quantified, split
 
 type Values = Mapping[str, ir.Expr]
 
@@ -87,6 +87,24 @@ def for_all(binders: Sequence[ir.Binder], premises: Iterable[ir.Expr], body: ir.
         place = max([place, *(i for i, each in enumerate(loops) if each.name in names)])
         loops[place] = replace(loops[place], filters=(*loops[place].filters, premise))
     return quantified("all", loops, body)
+
+
+def conjunction(claims: Iterable[ir.Expr]) -> ir.Expr:
+    """All the claims. Those that differ only in an exception become one, which Z3 finds easier."""
+    plain: list[ir.Expr] = []
+    exceptions: dict[ir.Quantifier, list[ir.Expr]] = {}
+    for claim in claims:
+        if isinstance(claim, ir.Quantifier) and claim.operator == "all":
+            rule, *rest = split("or", claim.body)
+            if rest:
+                exceptions.setdefault(replace(claim, body=rule), []).append(joined("or", rest))
+                continue
+        plain.append(claim)
+    merged = (
+        replace(claim, body=joined("or", [claim.body, joined("and", found)]))
+        for claim, found in exceptions.items()
+    )
+    return joined("and", [*plain, *merged])
 
 
 def needed(binders: Sequence[ir.Binder], *within: ir.Expr) -> list[ir.Binder]:

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from ionian.language import ir
 from ionian.language.scope_bounds.conditions import compare
-from ionian.language.types import RecordType, SetType, SortType, is_ordered
+from ionian.language.types import OptionType, RecordType, SetType, SortType, is_ordered
 from ionian.model_check.infer_lemmas.language.formulas import joined, quantified, rewritten, split
 from ionian.model_check.infer_lemmas.repair.atoms import Atom, Vocabulary, comparisons, links
 from ionian.model_check.infer_lemmas.repair.claims import Claim, Guess, Kind
@@ -45,7 +45,7 @@ class Guesser:
         for subject in self.subjects:
             yield from self._facts(subject)
             yield from self._analogies(subject)
-        for subject in self._of_sets:
+        for subject in (*self._of_sets, *self._restored()):
             yield from self._facts(subject, is_only_about_new=True)
         yield from self._for_copies()
 
@@ -60,8 +60,10 @@ class Guesser:
         others = [each for each in self._of_sets if each.variable in variables]
         for subject, other in itertools.product(self.subjects, others):
             words, partner = Vocabulary(self.spec, subject, self.new), other.copy()
+            # A partner may also show that an optional part of the subject is not None.
+            optional = [Term(term.expr, needs=term.given) for term in words.own if term.given]
             for premises, loose in links(partner, subject, ("<", ">")):
-                for each in comparisons(loose, [*words.own, *words.new]):
+                for each in comparisons(loose, [*words.own, *optional, *words.new]):
                     given = (*subject.conditions, *partner.conditions, *premises, *each.premises)
                     body = for_all((*subject.binders, *partner.binders), given, each.claim)
                     yield worded(body, Kind.GUARD, subject.variable, partner.variable)
@@ -72,6 +74,17 @@ class Guesser:
         for variable in self.spec.variables:
             if variable.name in read and variable.kind != "history":
                 yield from (g for subject in subjects_of(variable) for g in self._facts(subject))
+
+    def _restored(self) -> Iterator[Subject]:
+        """The inherited options that a step sets from a new variable.
+
+        The facts about that variable say nothing while it is None.
+        """
+        writes = (write for writes in self.writes.values() for write in writes)
+        names = {write.variable for write in writes if ir.reads(write.value) & self.new}
+        for variable in map(self.spec.variable, sorted(names - self.new)):
+            if isinstance(variable.value_type, OptionType):
+                yield from subjects_of(variable)
 
     def _widened(self, subject: Subject) -> Iterator[Subject]:
         """The subject, also for each element of a sort that another new map needs as a key."""

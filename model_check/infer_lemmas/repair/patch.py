@@ -8,14 +8,13 @@ from functools import cached_property
 
 from ionian.language import ir
 from ionian.language.types import RecordType
-from ionian.model_check.infer_lemmas.language.formulas import joined
 from ionian.model_check.infer_lemmas.language.history import extension_of
 from ionian.model_check.infer_lemmas.language.unparsing import Writer
 from ionian.model_check.infer_lemmas.language.wrapping import statement
 from ionian.model_check.infer_lemmas.lemmas import Lemma, load_source
 from ionian.model_check.infer_lemmas.repair.claims import Guess
 from ionian.model_check.infer_lemmas.repair.effects import Write, writes_of
-from ionian.model_check.infer_lemmas.repair.expressions import free
+from ionian.model_check.infer_lemmas.repair.expressions import conjunction, free
 from ionian.model_check.shared.running.trace import base_suffix
 from ionian.spec.language import Protocol
 
@@ -93,7 +92,7 @@ class Patch:
             found.append(Lemma(name, self._writer.write(guess.body), uses, "", doc=guess.doc))
         for old in proof.ir.properties:
             if forms := [each for each in self.guesses if each.restates and each.name == old.name]:
-                text = self._writer.write(joined("and", [each.body for each in forms]))
+                text = self._writer.write(conjunction(each.body for each in forms))
                 doc = "What still holds of the inherited lemma." if forms[1:] else forms[0].doc
                 found.append(Lemma(old.name, text, topic=old.topic, doc=doc))
         return found

@@ -120,6 +120,25 @@ class Search:
         self._failures.update(guesses)
         self._add(next(self._batches, ()))
 
+    def orders_for(self, name: str, choice: Choice) -> list[Guess]:
+        """Further inductive guesses that order two parts of a new record that an action reads.
+
+        If each record points to a lower one, no chain of them is endless. In a small cluster none
+        is anyway, so no counterexample shows that such a lemma is needed.
+        """
+        actions = (each for each in self._cluster.ir.actions if each.name == name)
+        read = ir.reads(*actions) & self._guesser.new
+        orders = (each for each in self._alive if each.reads <= read and _orders_parts(each.body))
+        return [
+            guess
+            for guess in filter(self._samples.is_plausible, orders)
+            if guess not in choice.guesses and self._is_inductive(guess, choice)
+        ]
+
+    def _is_inductive(self, guess: Guess, choice: Choice) -> bool:
+        given, goals = [*choice.guesses, guess], self._sieve.goals_of(guess)
+        return not any(self._sieve.counterexample(given, goal) for goal in goals)
+
     def _find_open(self, is_suspect: Callable[[Obligation], bool]) -> None:
         self._sieve.assume(self._claims.values())
         for each in filter(is_suspect, obligations_of(type(self._cluster))):
@@ -228,6 +247,13 @@ class Search:
 
     def _goals_of(self, guesses: Iterable[Guess]) -> list[Goal]:
         return [goal for guess in guesses for goal in self._sieve.goals_of(guess)]
+
+
+def _orders_parts(body: ir.Expr) -> bool:
+    match body:
+        case ir.Quantifier(binders=(_,), body=ir.Compare(operator="<") as order):
+            return not ir.reads(order)
+    return False
 
 
 def _read_by(claims: Iterable[Claim]) -> set[str]:

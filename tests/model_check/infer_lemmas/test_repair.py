@@ -115,6 +115,8 @@ def test_the_printed_text_is_a_proof(edit, ionian):
         long("paxos_collects_promises", "def promises_report_the_highest_for_heard("),
         long("paxos_repeats_decision", "The inherited lemma, unless `decides` has a match."),
         long("multi_active_leader", "def promises_cover_all_slots("),
+        long("paxos_promise_ceiling", "not self.below(self.ceiling[a], self.max_bal[a])"),
+        long("multi_paxos_handover", "or (self.is_unused(b, m.slot) and b in self.retired)"),
         long("raft_own_append", "self.leader_log[self.current_term[n]] = self.log[n]"),
         long("raft_term_start", "if self.inherited[n] < i"),
     ],
@@ -161,6 +163,15 @@ def test_another_lemma_is_chosen_if_z3_does_not_finish(edit, monkeypatch):
     edit(REMEMBERS)
     found = repaired()
     assert (found.verdict, "accepts_ballot_in_used" in found.patch.text) == ("proved", False)
+
+
+@pytest.mark.long
+def test_an_order_that_no_small_cluster_needs_is_added(edit):
+    edit("paxos_brief_promise")
+    found = repaired()
+    assert found.verdict == "proved"
+    assert "m.voted_in is not None and m2.ballot <= m.voted_in" in found.patch.text
+    assert "m.voted_in < m.ballot" in found.patch.text
 
 
 def test_a_failure_names_what_is_left_and_what_has_helped(edit, ionian, monkeypatch):
