@@ -240,7 +240,7 @@ class _Work:
         """A proof with the orders that no small cluster needs, if Z3 has not decided without."""
         if first.failure is None or first.failure.result != "unknown":
             return None
-        more = search.orders_for(first.failure.obligation.action, choice)
+        more = search.orders_for(first.failure.obligation, choice)
         if self._tried_orders.issuperset(more):
             return None
         self._tried_orders.update(more)

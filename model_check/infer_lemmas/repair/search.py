@@ -120,13 +120,15 @@ class Search:
         self._failures.update(guesses)
         self._add(next(self._batches, ()))
 
-    def orders_for(self, name: str, choice: Choice) -> list[Guess]:
+    def orders_for(self, goal: Obligation, choice: Choice) -> list[Guess]:
         """Further inductive guesses that order two parts of a new record that an action reads.
 
         If each record points to a lower one, no chain of them is endless. In a small cluster none
         is anyway, so no counterexample shows that such a lemma is needed.
         """
-        actions = (each for each in self._cluster.ir.actions if each.name == name)
+        if goal.lemma in (each.name for each in self._cluster.ir.refinements):
+            return []  # an undecided refinement takes long, and a check passes without it
+        actions = (each for each in self._cluster.ir.actions if each.name == goal.action)
         read = ir.reads(*actions) & self._guesser.new
         orders = (each for each in self._alive if each.reads <= read and _orders_parts(each.body))
         return [

@@ -115,7 +115,7 @@ def test_the_printed_text_is_a_proof(edit, ionian):
         long("paxos_collects_promises", "def promises_report_the_highest_for_heard("),
         long("paxos_repeats_decision", "The inherited lemma, unless `decides` has a match."),
         long("multi_active_leader", "def promises_cover_all_slots("),
-        long("paxos_promise_ceiling", "not self.below(self.ceiling[a], self.max_bal[a])"),
+        ("paxos_promise_ceiling", "not self.below(self.ceiling[a], self.max_bal[a])"),
         long("multi_paxos_handover", "or (self.is_unused(b, m.slot) and b in self.retired)"),
         long("raft_own_append", "self.leader_log[self.current_term[n]] = self.log[n]"),
         long("raft_term_start", "if self.inherited[n] < i"),
