@@ -77,7 +77,7 @@ def advised(report):
     return re.search(r"^next, .*?: ionian (.*)", report.replace("\\\n", ""), re.MULTILINE)[1]
 
 
-@pytest.mark.parametrize("name", [long(REMEMBERS), long("raft_commit_notice")])
+@pytest.mark.parametrize("name", [long(REMEMBERS), long("raft_notice_of_commit")])
 def test_the_reports_lead_from_a_lost_proof_to_a_passing_check(name, edit, ionian):
     edit(name)
     status, lost = ionian("check edit.py")
@@ -133,7 +133,7 @@ def test_each_kind_of_repair(name, shows, edit):
         (REMEMBERS, *WITHOUT_MEMORY),
         long("paxos_collects_promises", "best.ballot < vote.ballot", "vote.ballot < best.ballot"),
         long("paxos_repeats_decision", "self.chosen_in(b, v)", "Accept(b, v) in self.accepts"),
-        long("raft_commit_notice", "self.commit_index[n])}", "self.log[n].last)}"),
+        long("raft_notice_of_commit", "self.commit_index[n])}", "self.log[n].last)}"),
     ],
 )
 def test_an_unsafe_edit_is_never_proved(name, old, new, edit):

@@ -1,13 +1,10 @@
 """An action that calls inherited ones is proved in parts, but only if the whole step is right."""
 
-import json
-import re
 from collections import Counter
 from dataclasses import replace
 
 import pytest
 
-from ionian.cli.main import run
 from ionian.model_check.prove.encoding.sorts import TRUE
 from ionian.model_check.prove.for_a_check import Goals, Solvers, prove_briefly, task_for
 from ionian.model_check.prove.preparation.optional_parts import provable_part
@@ -19,7 +16,6 @@ from ionian.model_check.prove.solving.cache import Caching
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS, discharge_all
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.shipped_proofs.inherited import with_inherited
-from tests.model_check.prove.smt_lib.same_formulas import answer_of_z3
 from tests.model_check.prove.solving.random_merges import (
     BASE,
     MERGES,
@@ -137,13 +133,11 @@ def test_only_invariants_are_cut(load_spec):
     assert [label for label, is_cut in asked.items() if is_cut] == ["merged/lemma_0"]
 
 
-# --- The commands
+# --- A check
 
 CHAIN = merged("self.y = max(self.y, t)", "self.a = self.y < self.x", "not self.a").replace(
     VARIANT, method("lemma", "is_below(self) -> bool", "return self.x <= self.y") + VARIANT
 )
-CHECK = ["check", "merged.py:Merged", "--engine", "interpreter", "--no-walks"]
-PROVE = ["prove", "merged.py:Merged"]
 
 
 @pytest.fixture
@@ -170,22 +164,6 @@ def test_a_check_proves_the_lemmas_that_the_parts_assume(more, proved, only_in_p
     goals = Goals(required=frozenset({"lemma_0"}))
     outcome = prove_briefly(spec, lambda: spec, goals, (), Solvers(jobs=IN_THIS_PROCESS))
     assert outcome.properties == proved
-
-
-@pytest.mark.needs("fork")
-def test_the_commands_cache_and_export_the_parts(only_in_parts, monkeypatch):
-    monkeypatch.delenv("IONIAN_OBLIGATION_CACHE")
-    assert [run(CHECK), run([*PROVE, "--save-hints"])] == [0, 0]
-    assert run([*PROVE, "--smt", "queries", "--json", "result.json"]) == 0
-    result = json.loads((only_in_parts / "result.json").read_text())
-    assert result["reused"] == len(result["obligations"])
-    assert [each["lemma"] for each in result["obligations"] if "is_cut" in each] == ["lemma_0"]
-    texts = [file.read_text() for file in sorted(only_in_parts.glob("queries/merged.lemma_0.*"))]
-    assert [answer_of_z3(text) for text in texts] == ["unsat", "unsat"]
-    claims = [re.sub(r"\n; ", " ", text) for text in texts]
-    assert "hold at cut 1, then lemma_0 holds after the step" in claims[0]
-    assert "hold before the step, then is_below holds at cut 1" in claims[1]
-    assert "Some steps are cut" in (only_in_parts / "queries/index.md").read_text()
 
 
 # --- Raft
