@@ -3,9 +3,7 @@
 import pytest
 
 from ionian import prove
-from ionian.checks.proof import proving
 from ionian.generate.weaker_hints import stale_obligations
-from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.prove.hints.proof_hints import own_hints, read_hints, with_supports
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.loading.specs import find_protocol
@@ -13,6 +11,7 @@ from ionian.proofs import shipped_proof
 from ionian.shipped_proofs import weaker_lemmas
 from ionian.shipped_proofs.inherited import with_inherited
 from ionian.shipped_proofs.weaker_lemmas import WeakerForms, with_weaker_lemmas
+from tests.ionian.checks import lone_proof
 from tests.ordinary_edits.answers import FOLDER
 
 pytestmark = pytest.mark.slow
@@ -51,8 +50,7 @@ class Proof(Mine, PaxosProof):
 
 
 def is_proved_by_a_check(spec):
-    with proving(spec, (), Options(), in_this_process=True) as attempt:
-        return attempt.finish().is_proved
+    return lone_proof.proof_of(spec, in_this_process=True).is_proved
 
 
 def lemmas_of(proof):
