@@ -99,11 +99,14 @@ def pytest_configure(config):
 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection_modifyitems(config, items):
-    """The turn is chosen before `-m` and `-k` apply, so they only narrow it."""
+    """The turn is chosen before `-m` and `-k` apply, so they only narrow it.
+
+    The other cases are removed last, because syrupy must see them to keep their snapshots.
+    """
     periods = {i.nodeid: period_of(i.nodeid, {m.name for m in i.iter_markers()}) for i in items}
     config.stash[MISSING] = missing_from(periods)
+    yield
     if config.option.turn is not None or config.option.sample:
         chosen = selection(periods, config.option.turn or 0, config.option.sample)
         config.hook.pytest_deselected(items=[i for i in items if i.nodeid not in chosen])
         items[:] = [i for i in items if i.nodeid in chosen]
-    return (yield)

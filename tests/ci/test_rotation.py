@@ -1,8 +1,12 @@
 """Every case gets its turn, and the regression test of every erratum runs in each."""
 
 import re
+import subprocess
+import sys
 import tomllib
 from collections import Counter
+
+import pytest
 
 from tests.ci import rotation
 from tests.ci.rotation import Period, function_of, missing_from, period_of, selection
@@ -14,6 +18,14 @@ CASES = {
     for count in (1, 5, 250)
     for n in range(count)
 }
+WITH_SNAPSHOTS = """
+import pytest
+
+@pytest.mark.slow
+@pytest.mark.parametrize("n", range(12))
+def test_number(n, snapshot):
+    assert n == snapshot
+"""
 
 
 def test_each_case_is_due_once_in_its_period():
@@ -58,3 +70,14 @@ def test_the_tests_of_the_errata_exist(pytestconfig):
     files = {test.partition("::")[0] for test in rotation.regression_tests()}
     assert {file for file in files if not (ROOT / file).is_file()} == set()
     assert pytestconfig.stash[rotation.MISSING] == set()
+
+
+@pytest.mark.slow
+def test_the_snapshots_of_other_turns_are_not_taken_for_unused(tmp_path):
+    """Otherwise a turn fails although all its tests pass, and an update deletes those snapshots."""
+    (tmp_path / "test_numbers.py").write_text(WITH_SNAPSHOTS, encoding="utf-8")
+    command = [sys.executable, "-m", "pytest", "-q", "-p", "tests.ci.rotation", str(tmp_path)]
+    subprocess.run([*command, "--snapshot-update"], cwd=ROOT, check=True, capture_output=True)
+    turn = subprocess.run([*command, "--turn=0"], cwd=ROOT, capture_output=True, text=True)
+    assert "1 passed, 11 deselected" in turn.stdout
+    assert turn.returncode == 0
