@@ -8,6 +8,7 @@ A variant's docstring begins with its answer, and then gives the reason:
 
 A later paragraph may begin with `The proof may be lost:` if the variant is correct, or with
 `The bug is beyond the scopes:` if it is unsafe. Only then is a lost proof an acceptable verdict.
+`A repair restores it.` adds that `prove --suggest` must find the missing lemmas.
 The answers are model-labelled. They come from reasoning, so never change one to fit a check.
 """
 
@@ -48,6 +49,7 @@ class Variant:
     family: str
     answer: Answer
     may_lose_proof: bool
+    has_repair: bool
 
 
 def names_in(folder):
@@ -68,7 +70,8 @@ def read(name):
         Answer.UNSAFE: "\nThe bug is beyond the scopes:",
     }.get(answer)
     may_lose_proof = declaration is not None and declaration in docstring
-    return Variant(source, family_of(name), answer, may_lose_proof)
+    has_repair = "A repair restores it." in docstring
+    return Variant(source, family_of(name), answer, may_lose_proof, has_repair)
 
 
 @dataclass(frozen=True)
@@ -86,8 +89,8 @@ class Verdict:
     report: str = field(compare=False, repr=False)
 
 
-def check(variant, folder, *, workers=1, caches_obligations=True):
-    """Run the whole check in a process of its own. The file and the cache are in `folder`."""
+def run(variant, folder, command, *options, caches_obligations=True):
+    """Run a command in a process of its own. The file and the cache are in `folder`."""
     folder.mkdir(exist_ok=True)
     (folder / "variant.py").write_text(variant.source, encoding="utf-8")
     environment = os.environ | {
@@ -98,9 +101,9 @@ def check(variant, folder, *, workers=1, caches_obligations=True):
     if not caches_obligations:
         environment["IONIAN_OBLIGATION_CACHE"] = "off"
     seconds = PROCESSOR_SECONDS[variant.family]
-    command = ["-m", "ionian", "check", "variant.py", "--workers", str(workers), "--json", "-"]
+    words = ["-m", "ionian", command, "variant.py", *options]
     done = subprocess.run(
-        [sys.executable, "-c", _WITH_LIMIT, str(seconds), *command],
+        [sys.executable, "-c", _WITH_LIMIT, str(seconds), *words],
         cwd=folder,
         env=environment,
         capture_output=True,
@@ -109,6 +112,12 @@ def check(variant, folder, *, workers=1, caches_obligations=True):
     )
     failure = f"no verdict within {seconds} processor seconds: status {done.returncode}"
     assert done.returncode in (0, 1, 3), f"{failure}\n{done.stderr}"
+    return done
+
+
+def check(variant, folder, *, workers=1, caches_obligations=True):
+    options = ("--workers", str(workers), "--json", "-")
+    done = run(variant, folder, "check", *options, caches_obligations=caches_obligations)
     assert done.stdout, f"no JSON: status {done.returncode}\n{done.stderr}"
     return _verdict(done.returncode, json.loads(done.stdout), done.stderr)
 

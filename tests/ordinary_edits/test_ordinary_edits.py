@@ -1,12 +1,13 @@
 """Small variants, as users write them, get their true answers from the whole `ionian check`.
 
-`designs/` has ideas that a designer might try, and `regressions/` has edits of a kind that once got
-a wrong verdict, or none. To add a case, add a file whose docstring is as `answers.py` describes.
+`designs/` has ideas that a designer might try, and `extensions/` has larger ones, most of which
+lose the shipped proof. `regressions/` has edits of a kind that once got a wrong verdict, or none.
+To add a case, add a file whose docstring is as `answers.py` describes.
 """
 
 import pytest
 
-from tests.ordinary_edits.answers import assert_right, check, family_of, names_in, read
+from tests.ordinary_edits.answers import Answer, assert_right, check, family_of, names_in, read, run
 from tests.ordinary_edits.neutral_changes import (
     ADDITIONS,
     with_addition,
@@ -23,6 +24,8 @@ STUCK = "regressions/paxos_votes_once"
 
 IN_EVERY_TURN = ("regressions/paxos_added_invariant", UNSAFE, STUCK)
 """These take seconds, but have no marker, so that CI always runs a whole check of each answer."""
+
+EXTENSIONS = names_in("extensions")
 
 OFTEN_COMBINED = (CORRECT, STUCK)
 RARELY_COMBINED = (
@@ -46,13 +49,34 @@ def case(name, *others, marks=None):
 @pytest.mark.parametrize(
     "name",
     [
-        case(name, marks=() if name in IN_EVERY_TURN else None)
-        for name in names_in("designs") + names_in("regressions")
+        *(
+            case(name, marks=() if name in IN_EVERY_TURN else None)
+            for name in names_in("designs") + names_in("regressions")
+        ),
+        *(case(name, marks=pytest.mark.long) for name in EXTENSIONS),
     ],
 )
 def test_a_variant_gets_its_answer(name, tmp_path):
     variant = read(name)
     assert_right(check(variant, tmp_path), variant)
+
+
+def suggested(name, folder):
+    options = ("--suggest", "--workers", "1", "--max-time", "3000")  # the machine may be busy
+    return run(read(name), folder, "prove", *options)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", [name for name in EXTENSIONS if read(name).has_repair])
+def test_a_lost_proof_is_repaired(name, tmp_path):
+    assert "This repairs the proof." in suggested(name, tmp_path).stdout
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", [n for n in EXTENSIONS if read(n).answer is Answer.UNSAFE])
+def test_an_unsafe_edit_gets_its_run_or_no_repair(name, tmp_path):
+    done = suggested(name, tmp_path)
+    assert {1: "\nVIOLATED  ", 3: "\nNOT PROVED  not repaired"}[done.returncode] in done.stdout
 
 
 @pytest.mark.parametrize("name", [case(CORRECT), case(UNSAFE), case(STUCK)])

@@ -1,0 +1,42 @@
+"""Unsafe: a leader handles one promise at a time, and keeps their senders and the last reported
+vote.
+
+A promise that arrives later may report a lower vote, which then replaces the chosen value. Three
+acceptors and three ballots violate agreement.
+"""
+
+from ionian import Map, Option, Quorum, Set, action, require
+from ionian.spec.abstract.consensus import Value
+from ionian.spec.abstract.voting import Acceptor, Ballot
+from ionian.spec.paxos import Accept, Paxos, Promise, Proposal
+
+
+class LastReport(Paxos, variant=True):
+    heard: Map[Ballot, Set[Acceptor]]
+    best: Map[Ballot, Option[Proposal]]
+
+    default_reductions = frozenset({"symmetry"})
+    dropped_refinements = ("voting",)  # the adopted vote may come from outside the quorum
+
+    def init(self) -> None:
+        super().init()
+        self.heard = Map({b: Set() for b in Ballot})
+        self.best = Map({b: None for b in Ballot})
+
+    @action
+    def count_promise(self, m: Promise) -> None:
+        require(m in self.promises)
+        require(all(sent.ballot != m.ballot for sent in self.accepts))
+        self.heard[m.ballot] |= {m.acceptor}
+        if m.highest_vote is not None:
+            self.best[m.ballot] = m.highest_vote
+
+    @action
+    def phase_2a(self, b: Ballot, v: Value, q: Quorum[Acceptor]) -> None:
+        require(all(m.ballot != b for m in self.accepts))
+        require(all(a in self.heard[b] for a in q))
+        best = self.best[b]
+        require(best is None or best.value == v)
+        self.accepts |= {Accept(b, v)}
+        self.heard[b] = Set()
+        self.best[b] = None
