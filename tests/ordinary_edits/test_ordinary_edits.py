@@ -69,7 +69,12 @@ def suggested(name, folder):
 @pytest.mark.long
 @pytest.mark.parametrize("name", [name for name in EXTENSIONS if read(name).has_repair])
 def test_a_lost_proof_is_repaired(name, tmp_path):
-    assert "This repairs the proof." in suggested(name, tmp_path).stdout
+    done = suggested(name, tmp_path)
+    assert done.stdout.startswith("This repairs ")
+    # A correct edit may no longer refine the abstract spec.
+    assert {0: "\nPROVED  ", 3: "all that a check requires is proved"}[
+        done.returncode
+    ] in done.stdout
 
 
 @pytest.mark.long
