@@ -36,6 +36,8 @@ PROVING = "proving the spec for any size"
 _FOLDER = "searched"
 _BATCH = 16
 """The obligations between two records of an attempt's progress."""
+_SLOW_WEAKER_LEMMAS = ("raft",)
+"""These specs use their weaker lemmas even unedited, so the first edit finds them in the cache."""
 
 
 @dataclass(frozen=True)
@@ -45,12 +47,14 @@ class _Lemmas:
     spec: type[Protocol]
     inherits: bool = True
     """Whether it also gets the lemmas of its shipped base."""
+    lacks_rules: bool = False
+    """A removed rule is a question about the shipped proof, whose lemmas the chapters explain."""
 
     def __call__(self) -> type[Protocol]:
         return self._proof
 
-    def __reduce__(self) -> tuple[Callable[[str, bool], _Lemmas], tuple[str, bool]]:
-        return _lemmas_of, (spec_reference(self.spec), self.inherits)
+    def __reduce__(self) -> tuple[Callable[..., _Lemmas], tuple[str, bool, bool]]:
+        return _lemmas_of, (spec_reference(self.spec), self.inherits, self.lacks_rules)
 
     @cached_property
     def _proof(self) -> type[Protocol]:
@@ -64,15 +68,16 @@ class _Lemmas:
             raise SpecError(f"it lacks the lemmas of {parent}, so it needs a `{needed}`")
         try:
             if (name := shipped_name(own)) in SHIPPED:
-                return with_weaker_lemmas(lambda: shipped_proof(name))
+                is_wanted = name in _SLOW_WEAKER_LEMMAS and not self.lacks_rules
+                return with_weaker_lemmas(lambda: shipped_proof(name), even_unedited=is_wanted)
             return with_weaker_lemmas(lambda: with_inherited(lambda: own)) if self.inherits else own
         except (ImportError, AttributeError, NameError, TypeError) as error:
             # An edit of a shipped spec may have removed what its proof uses.
             raise SpecError(f"its proof cannot be imported: {error}") from None
 
 
-def _lemmas_of(reference: str, inherits: bool) -> _Lemmas:
-    return _Lemmas(find_protocol(reference), inherits)
+def _lemmas_of(reference: str, inherits: bool, lacks_rules: bool) -> _Lemmas:
+    return _Lemmas(find_protocol(reference), inherits, lacks_rules)
 
 
 @dataclass
@@ -122,7 +127,8 @@ class _Work:
         if known := self.cached():
             return known
         progress = _Progress(f"{self._key} so far") if self._key else None
-        found = self._prove(_Lemmas(self.spec), poll, stays_open, progress)
+        lemmas = _Lemmas(self.spec, lacks_rules=bool(self.without))
+        found = self._prove(lemmas, poll, stays_open, progress)
         if not found.properties and self._may_have_a_whole_proof():
             alone = self._prove(_Lemmas(self.spec, inherits=False), poll, stays_open)
             is_final = found.is_final and alone.is_final

@@ -2,7 +2,7 @@
 
 A correct edit may falsify a *strong* lemma, although safety needs only a part of it. The weaker
 forms are in a subclass of the shipped proof, whose hints prefer them. So a check proves a strong
-lemma only if some obligation needs it, and the unedited spec pays for no further lemma.
+lemma only if some obligation needs it.
 """
 
 import importlib
@@ -53,10 +53,10 @@ class WeakerForms:
         return frozenset(self.implied_by.values())
 
 
-def weaker_forms_for(proof: type[Protocol]) -> WeakerForms | None:
+def weaker_forms_for(proof: type[Protocol], *, even_unedited: bool = False) -> WeakerForms | None:
     """None if the class is unedited, lacks a shipped proof, or has its own form of a lemma."""
     name = shipped_original(proof)
-    if name not in CLASSES or is_unedited(proof.ir.place.file):
+    if name not in CLASSES or (not even_unedited and is_unedited(proof.ir.place.file)):
         return None
     if proof.ir is not reading_of(proof).ir:
         return None  # a program has changed the IR, and a new class would lose that change
@@ -72,11 +72,11 @@ def weaker_forms_for(proof: type[Protocol]) -> WeakerForms | None:
 
 
 def with_weaker_lemmas(
-    load: Callable[[], type[Protocol]], dropped: Collection[str] = ()
+    load: Callable[[], type[Protocol]], dropped: Collection[str] = (), *, even_unedited: bool = False
 ) -> type[Protocol]:
     """A proof with the weaker lemmas, and without the `dropped` ones. Itself if they do not fit."""
     proof = load()
-    if (forms := weaker_forms_for(proof)) is None:
+    if (forms := weaker_forms_for(proof, even_unedited=even_unedited)) is None:
         return proof
     # A class that drops a strong lemma may rely on the weaker ones, or on an argument of its own.
     is_in_doubt = not forms.strong.isdisjoint(proof.dropped_lemmas)

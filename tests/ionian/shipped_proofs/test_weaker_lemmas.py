@@ -3,6 +3,7 @@
 import pytest
 
 from ionian import prove
+from ionian.checks.proof import _Lemmas
 from ionian.generate.weaker_hints import stale_obligations
 from ionian.model_check.prove.hints.proof_hints import own_hints, read_hints, with_supports
 from ionian.model_check.prove.solving.prover import Limits, Prover
@@ -70,6 +71,13 @@ def test_the_hints_are_right_and_avoid_the_strong_lemmas(name):
         for query, support in zip(prover.encoding.queries(obligation), hint.support, strict=True):
             found = prover.as_before(query, obligation, support, 5 * hint.seconds)
             assert found == support, obligation.label
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("lacks_rules", [False, True])
+def test_a_check_of_raft_proves_the_lemmas_that_its_edits_will_need(lacks_rules):
+    lemmas = _Lemmas(find_protocol("raft"), lacks_rules=lacks_rules)()
+    assert issubclass(lemmas, WeakerForms.of("raft").proof) is not lacks_rules
 
 
 def test_an_unedited_proof_gets_no_further_lemma():
