@@ -19,7 +19,7 @@ import pytest
 class Period(IntEnum):
     ALWAYS = 1
     SLOW = 12
-    LONG = 120
+    LONG = 180
 
 
 ESSENTIAL = (
