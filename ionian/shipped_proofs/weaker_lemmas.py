@@ -72,7 +72,10 @@ def weaker_forms_for(proof: type[Protocol], *, even_unedited: bool = False) -> W
 
 
 def with_weaker_lemmas(
-    load: Callable[[], type[Protocol]], dropped: Collection[str] = (), *, even_unedited: bool = False
+    load: Callable[[], type[Protocol]],
+    dropped: Collection[str] = (),
+    *,
+    even_unedited: bool = False,
 ) -> type[Protocol]:
     """A proof with the weaker lemmas, and without the `dropped` ones. Itself if they do not fit."""
     proof = load()

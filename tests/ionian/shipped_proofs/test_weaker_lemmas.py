@@ -73,7 +73,6 @@ def test_the_hints_are_right_and_avoid_the_strong_lemmas(name):
             assert found == support, obligation.label
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("lacks_rules", [False, True])
 def test_a_check_of_raft_proves_the_lemmas_that_its_edits_will_need(lacks_rules):
     lemmas = _Lemmas(find_protocol("raft"), lacks_rules=lacks_rules)()
