@@ -23,6 +23,7 @@ from ionian.language.unedited import is_unedited
 from ionian.language.values import rule_id
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.rule_removal.fewer_actions import with_actions
 from ionian.model_check.shared.running.evaluation import outcome
@@ -206,7 +207,10 @@ class _Checker:
         if found.stopped != "interrupted" or self.is_late:
             return found
         share = self._seconds_left() / 2
-        found = search(engine="native", boxes=True, progress=self.pipe.send, max_time=share)
+        try:
+            found = search(engine="native", boxes=True, progress=self.pipe.send, max_time=share)
+        except IonianError:  # a spec may have no messages; the plain search reports any real error
+            return None
         return None if found.trace or found.stopped or found.hidden else found
 
     def _seconds_left(self) -> float:
@@ -306,7 +310,10 @@ def _checked(
         result = checker.run(partial(search, protocol, properties=known.properties))
         if result.trace is not None:
             return result
-    return checker.run(partial(search, protocol), may_hold=not protocol.without)
+    checks_liveness = bool(temporal(protocol)) and not has_start  # the reductions would skip that
+    return checker.run(
+        partial(search, protocol), may_hold=not (protocol.without or checks_liveness)
+    )
 
 
 def play_on(protocol: Protocol, trace: Trace, level: Level) -> Trace | None:
