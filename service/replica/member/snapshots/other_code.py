@@ -18,7 +18,7 @@ from ionian.impl.raft.members import without_members
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.errors import Diverged
 from ionian.service.replica.machine import entries
-from ionian.service.replica.machine.code_checksum import OF_FILES, rough_part
+from ionian.service.replica.machine.code_checksum import NO_USER_CODE, OF_FILES, rough_part
 from ionian.service.replica.roster import Roster
 
 WAITS = "its code has changed since its last commands, so it waits for the snapshot of a peer"
@@ -37,7 +37,8 @@ def last_command(log: Log, skip: Collection[str] = ()) -> int:
 
 def ways_out(roster: Roster, peers: Iterable[Roster] = ()) -> str:
     """What to do for a waiting node with this roster, if no peer has a snapshot."""
-    previous = "the previous code" + ("" if roster.code.accepted & OF_FILES else " and Ionian 0.14")
+    needs_0_14 = NO_USER_CODE < roster.code.accepted < OF_FILES
+    previous = "the previous code" + (" and Ionian 0.14" if needs_0_14 else "")
     # A node that has missed the commands does not wait, and would apply them with the new code.
     back = f"stop all nodes, start all with {previous}, and close them before you upgrade"
     risk = "To replay the commands with the new code, which may change their effects"
@@ -48,7 +49,11 @@ def ways_out(roster: Roster, peers: Iterable[Roster] = ()) -> str:
 
 def _name(roster: Roster) -> str:
     """The value for `accept_replay`. It fits one change of the code."""
-    change = b"%d %d" % (rough_part(roster.code.accepted), rough_part(roster.code.waiting))
+    before = rough_part(roster.code.accepted)
+    after = rough_part(roster.code.waiting)
+    if before == after:  # else the value for a new comment would also fit a new indentation
+        before = roster.code.accepted
+    change = b"%d %d" % (before, after)
     return f"{roster.version}-{crc32(change):08x}"
 
 

@@ -361,6 +361,38 @@ async def test_one_pasted_list_fits_all_nodes_although_their_files_differ(virtua
     assert await virtual[3].read(rows) == {11}
 
 
+@in_virtual_time
+async def test_a_value_that_was_left_in_place_accepts_no_further_edit(virtual, tmp_path):
+    async def run_with(row, comment=""):
+        file = tmp_path / "node.py"
+        source = (ONE_FILE % (1, "", 0)).replace("number + 0", row) + comment
+        file.write_text(source, encoding="utf-8")
+        kind = runpy.run_path(str(file), run_name="node")["Rows"]
+        await (restart(virtual, kind, *ALL) if comment else virtual.found(machine=kind))
+
+    await run_with("(number + 1) * 2")
+    await virtual[1].submit(1)
+    await asyncio.sleep(0.1)
+    await run_with("(number + 1) * 2", "# a comment")
+    virtual.nodes._options["accept_replay"] = accepted_in(virtual.status(1).error)
+    await run_with("(number + 1) * 2", "# a comment")
+    await virtual[1].submit(2)
+    await asyncio.sleep(0.1)
+    await run_with("number + 1 * 2", "# a comment")
+    assert all("code has changed" in virtual.status(n).error for n in ALL)
+
+
+@in_virtual_time
+async def test_the_way_back_to_an_object_of_ionian_needs_no_older_release(virtual):
+    class Own(Objects):
+        pass
+
+    await virtual.found(machine=Objects)
+    await virtual[1].run(lambda home: Dict(home, "names").set("a", 1))
+    await restart(virtual, Own, 1)
+    assert "start all with the previous code, and close" in virtual.status(1).error
+
+
 class WithFee(Old):
     def __init__(self, fee=1):
         super().__init__()
