@@ -1,6 +1,7 @@
 """The report of each public result, as text and as a cell."""
 
 import io
+from dataclasses import replace
 
 from rich.console import Console
 
@@ -59,11 +60,22 @@ def _print(out: Console, result: Shown) -> None:
             if result:
                 traces.print_not_covered(out)
         case HistoryResult():
-            histories.print_result(out, result, with_coverage=True)
+            histories.print_result(out, _with_python_advice(result), with_coverage=True)
         case _:
             raise TypeError(f"{type(result).__name__} has no report")
     if isinstance(result, Result | Simulation):
         print_lemmas_along(out, result.trace)
+
+
+def _with_python_advice(result: HistoryResult) -> HistoryResult:
+    """`check_history` has an argument where the command has an option."""
+
+    def in_python(fix: str) -> str:
+        fix = fix.replace("--initial-values unknown", "existing_data=True")
+        return fix.replace("--initial-values empty", "existing_data=False")
+
+    caveats = tuple(replace(each, fix=in_python(each.fix)) for each in result.caveats)
+    return result if caveats == result.caveats else replace(result, caveats=caveats)
 
 
 def _print_run(out: Console, run: Trace) -> None:

@@ -162,6 +162,18 @@ def test_a_history(tmp_path):
         assert "read() -> 1 (client 4, line 5) does not fit" in shown
 
 
+def test_an_undecided_history_names_the_argument_that_decides_it(tmp_path):
+    file = tmp_path / "history.edn"
+    file.write_text(
+        "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value 7}\n"
+    )
+    model = MODELS["register"]
+    history = read_history(str(file), None, model)
+    shown = " ".join(str(check_history(history, model)).split())
+    assert "if there was data, add existing_data=True; if not, existing_data=False" in shown
+    assert check_history(history, model, existing_data=True)
+
+
 def test_in_a_kernel_a_report_is_still_plain_text(monkeypatch):
     """These are the two things by which rich notices a kernel."""
     shell = type("ZMQInteractiveShell", (), {})
