@@ -255,19 +255,19 @@ class Member:
 
     async def watch_disk(self) -> None:
         """Keep `is_short_of_space` up to date, forever."""
-        has_led = False
+        asked: set[int] = set()
         while True:
             await self._disk.measure()
             was_short = self.is_short_of_space
             self.is_short_of_space = self._disk.room < self.limits.request_bytes
             if self.is_short_of_space and not was_short:
                 logger.warning(FULL_DISK)
-                has_led = False
-            # A follower can lag, but a leader would stop. It tries once, since all may be short.
-            if self.is_short_of_space and self.leader == self.id and not has_led:
-                has_led = True
+                asked.clear()
+            # A follower can lag, but a leader would stop. It asks each peer once: all may be short.
+            if self.is_short_of_space and self.leader == self.id:
                 status = self.replica.status()
-                others = set(status.voters) - {self.id, *status.unreachable}
-                with suppress(ReplicaError, ValueError):
-                    await self.replica.transfer_leadership(min(others, default=self.id))
+                if others := set(status.voters) - {self.id, *status.unreachable, *asked}:
+                    asked.add(min(others))
+                    with suppress(ReplicaError, ValueError):
+                        await self.replica.transfer_leadership(min(others))
             await asyncio.sleep(_DISK_PAUSE)

@@ -9,6 +9,7 @@ import ssl
 import subprocess
 import sys
 from contextlib import closing
+from unittest.mock import AsyncMock, Mock, call
 
 import pytest
 import trustme
@@ -18,6 +19,7 @@ from ionian.cli.main import run
 from ionian.cli.operations.serve import serve
 from ionian.service.etcd.ports.certificates import ClientTLS, Handshakes
 from ionian.service.etcd.ports.listening import StartError
+from ionian.service.etcd.services import member
 from ionian.service.etcd.start import identity
 from ionian.service.etcd.start.environment import check
 from tests.service.etcd.clients import EVERYTHING, Client, needs_etcd, refusal
@@ -231,6 +233,19 @@ def test_a_member_that_is_short_of_space_stops_nobody_else_and_recovers(tmp_path
             until(lambda: page(small, "/health")[0] == 200)
             own.Put(key=b"a")
             assert own.Range(**EVERYTHING, count_only=True).count == 41
+
+
+def test_a_leader_that_is_short_of_space_asks_each_peer_once(tmp_path, monkeypatch):
+    """A peer that is short too gives the leadership back."""
+    replica = Mock(transfer_leadership=AsyncMock())
+    replica.status.return_value = Mock(voters=(1, 2, 3, 4), unreachable=(3,), leader=1, term=1)
+    leader = member.Member(replica, {}, 1, "cluster", member.Limits(), tmp_path)
+    leader.notice_leader(1)
+    leader._disk = Mock(room=0, measure=AsyncMock(side_effect=[None] * 4))
+    monkeypatch.setattr(member, "_DISK_PAUSE", 0)
+    with pytest.raises(StopAsyncIteration):
+        asyncio.run(leader.watch_disk())
+    assert replica.transfer_leadership.mock_calls == [call(2), call(4)]
 
 
 @pytest.mark.slow
