@@ -61,12 +61,15 @@ class Folder:
         now = self.system.monotonic()
         return now - min(self._began_at.copy().values(), default=now)
 
-    def lock(self) -> None:
-        """Keep other replicas out, until `close` or the end of the process."""
+    def lock(self, fix: str = "") -> None:
+        """Keep other replicas out, until `close` or the end of the process.
+
+        `fix` is the advice if the folder is in use. By default, it is for a replica that starts.
+        """
         try:
             self.calls.lock(self.descriptor)
         except BlockingIOError:
-            fix = "stop that one, or give each replica its own folder"
+            fix = fix or "stop that one, or give each replica its own folder"
             raise DiskError(f"{self.path} is locked by another replica or a tool; {fix}") from None
         except OSError as error:
             raise DiskError(f"{self.path}: cannot lock the folder; use a local disk") from error

@@ -259,7 +259,7 @@ def test_the_last_member_gives_back_its_data(tmp_path, capsys, monkeypatch):
     with Cluster(IONIAN, tmp_path, 3) as cluster, Client(cluster.nodes[0].client) as client:
         for number in range(20):
             client.Put(key=b"%d" % number)
-        assert "is locked" in said(*salvage)[1]
+        assert "stop that one, and salvage the folder again" in said(*salvage)[1]
         assert not os.path.exists("saved.db")
     status, advice = said("--force-new-cluster")
     assert (status, "--data-dir DIR --salvage saved.db" in advice) == (2, True)

@@ -97,10 +97,10 @@ def _warn_of_backup(settings: Settings, fact: str) -> None:
     logger.warning("node %d: %s %s; %s", settings.id, settings.folder, fact, fix)
 
 
-def read_folder(path: Path, opened: ExitStack) -> Log:
+def read_folder(path: Path, opened: ExitStack, *, if_locked: str = "") -> Log:
     """Lock a folder, and check every byte that is needed. This changes no file."""
     folder = opened.enter_context(closing(Folder(path)))
-    folder.lock()
+    folder.lock(if_locked)
     try:
         log = opened.enter_context(closing(Log(folder)))
         check_files(log)

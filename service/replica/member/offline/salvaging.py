@@ -49,7 +49,7 @@ def salvage(
     if not (source / NAME).exists():
         raise DiskError(f"{source / NAME} is missing; name the folder of a node")
     with ExitStack() as opened:
-        log = read_folder(source, opened)
+        log = read_folder(source, opened, if_locked="stop that one, and salvage the folder again")
         assert log.roster is not None, "the folder has a log"
         storage = log.storage
         single_use.claim(machine)
