@@ -208,7 +208,8 @@ def other_effects(
     acting = {value for _, value in step.arguments[:1]}
     found = []
     for variable in protocol.ir.variables:
-        old, new = usual[variable.name], other[variable.name]
+        old = usual[variable.name]
+        new = other[variable.name]
         if old == new or variable.kind == "history":
             continue
         if isinstance(old, frozenset) and all(map(is_dataclass, old | new)):

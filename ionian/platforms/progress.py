@@ -161,14 +161,16 @@ def without_early_verdict() -> Iterator[None]:
 @contextmanager
 def aside(task: str) -> Iterator[None]:
     """Like `doing`, for searches whose verdicts and warnings are not those of the command."""
-    consoles, relays = _consoles.copy(), _relays.copy()
+    consoles = _consoles.copy()
+    relays = _relays.copy()
     _consoles.clear()
     _relays.clear()
     try:
         with without_early_verdict(), doing(task):
             yield
     finally:
-        _consoles[:], _relays[:] = consoles, relays
+        _consoles[:] = consoles
+        _relays[:] = relays
 
 
 @contextmanager

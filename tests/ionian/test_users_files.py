@@ -202,7 +202,8 @@ def test_writing_a_backup(tmp_path):
     from ionian import BlockingReplica, salvage
     from tests.service.replica.clusters import Journal
 
-    stored, folder = ROOT / "tests/data/stored/178ef6a1", tmp_path / "node"
+    stored = ROOT / "tests/data/stored/178ef6a1"
+    folder = tmp_path / "node"
     earlier = Path(shutil.copy(stored / "notes.backup", tmp_path))
     snapshot = shutil.copy(next(stored.glob("notes/snapshot-*")), tmp_path)
     with keeping(tmp_path, "app.py"):

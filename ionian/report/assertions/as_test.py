@@ -36,7 +36,8 @@ def as_test(protocol: Protocol, run: Trace, found: RunViolation | None) -> str:
         raise IonianError("a test plays only a finite run, and this one loops; keep its file")
     script = list(_script(protocol, run, found))
     _confirm(protocol, script)
-    spec, origin = type(protocol), Origin.of(protocol)
+    spec = type(protocol)
+    origin = Origin.of(protocol)
     arguments = [_scope(protocol.scope)]
     if origin.without:
         arguments.append(f"without=({_quoted(*origin.without)},)")
@@ -62,7 +63,8 @@ def _script(protocol: Protocol, run: Trace, found: RunViolation | None) -> Itera
     starts = {state: step for step, state in initial_steps(protocol).items()}
     if len(starts) > 1:
         yield with_initials(str(starts[run.initial]))
-    checker, broken = RunChecker(protocol), list[str]()
+    checker = RunChecker(protocol)
+    broken: list[str] = []
     for number, (step, _) in enumerate([(None, None), *run.steps]):
         if step is not None:
             yield with_initials(str(step))

@@ -95,7 +95,8 @@ class Events:
         changes = news.changes
         size = 0
         for at in positions:
-            key, record = changes.keys[at], changes.records[at]
+            key = changes.keys[at]
+            record = changes.records[at]
             earlier = news.earlier[at] if self._wants_earlier else b""
             self._events.append((changes.revisions[at], key, record, earlier))
             size += _EVENT_COST + len(key) + len(record) + len(earlier)
@@ -123,7 +124,8 @@ class Events:
                     size = sum(map(len, pieces))
                 if may_split and pieces and size + len(piece) >= fragment_bytes:
                     yield self._response(pieces, revision, is_fragment=True)
-                    pieces, size = [], 0
+                    pieces = []
+                    size = 0
                     is_split = True
                 pieces.append(piece)
                 size += len(piece)
@@ -131,7 +133,8 @@ class Events:
                     raise CallError(Code.RESOURCE_EXHAUSTED, _TOO_LARGE)
             if is_split:
                 yield self._response(pieces, revision)
-                pieces, size = [], 0
+                pieces = []
+                size = 0
             last_revision = revision
         if pieces:
             yield self._response(pieces, self._revision)

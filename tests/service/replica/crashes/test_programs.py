@@ -20,7 +20,8 @@ import json, sys
 from ionian import BlockingReplica, NotApplied
 
 machine = {0.machine}
-node, members = int(sys.argv[1]), eval(sys.argv[2])
+node = int(sys.argv[1])
+members = eval(sys.argv[2])
 options = dict(id=node, members=members, folder=f"data/{{node}}", timeout=120, {0.options})
 with BlockingReplica(machine, **options) as replica:
     for key, n in map(json.loads, sys.stdin):
