@@ -61,6 +61,7 @@ class Unfair(Protocol):
         return len(self.heard) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "sizes", "broken"),
     [(WithoutMessages, {}, "is_off"), (Unfair, {"node": 1}, "it_hears")],

@@ -361,6 +361,7 @@ async def test_one_pasted_list_fits_all_nodes_although_their_files_differ(virtua
     assert await virtual[3].read(rows) == {11}
 
 
+@pytest.mark.slow
 @in_virtual_time
 async def test_a_value_that_was_left_in_place_accepts_no_further_edit(virtual, tmp_path):
     async def run_with(row, comment=""):
