@@ -23,7 +23,6 @@ from ionian.language.unedited import is_unedited
 from ionian.language.values import rule_id
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Progress
-from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.rule_removal.fewer_actions import with_actions
 from ionian.model_check.shared.running.evaluation import outcome
@@ -310,10 +309,7 @@ def _checked(
         result = checker.run(partial(search, protocol, properties=known.properties))
         if result.trace is not None:
             return result
-    checks_liveness = bool(temporal(protocol)) and not has_start  # the reductions would skip that
-    return checker.run(
-        partial(search, protocol), may_hold=not (protocol.without or checks_liveness)
-    )
+    return checker.run(partial(search, protocol), may_hold=not protocol.without)
 
 
 def play_on(protocol: Protocol, trace: Trace, level: Level) -> Trace | None:
