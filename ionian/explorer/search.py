@@ -206,7 +206,10 @@ class _Checker:
         if found.stopped != "interrupted" or self.is_late:
             return found
         share = self._seconds_left() / 2
-        found = search(engine="native", boxes=True, progress=self.pipe.send, max_time=share)
+        try:
+            found = search(engine="native", boxes=True, progress=self.pipe.send, max_time=share)
+        except IonianError:  # a spec may have no messages; the plain search reports any real error
+            return None
         return None if found.trace or found.stopped or found.hidden else found
 
     def _seconds_left(self) -> float:
