@@ -84,8 +84,14 @@ class Comparison:
     def pair(self, load: Load) -> Pair:
         """Run a load on both versions, unless that has been done."""
         if load not in self._pairs:
-            self._pairs[load] = Pair(self._run(self.old, load), self._run(self.new, load))
+            self._keep(load, Pair(self._run(self.old, load), self._run(self.new, load)))
         return self._pairs[load]
+
+    def _keep(self, load: Load, pair: Pair) -> None:
+        """An error also counts in a run that only confirms or shrinks a load."""
+        self._pairs[load] = pair
+        if isinstance(pair.new, Failed) and not isinstance(pair.old, Failed):
+            self.failing = self.failing or FailingLoad(load, pair.new.error)
 
     def _run(self, core: Core, load: Load) -> Figures | Failed:
         try:
@@ -95,12 +101,10 @@ class Comparison:
 
     def count(self, load: Load, pair: Pair) -> None:
         """Add the runs of a load, which may come from another process."""
-        self._pairs[load] = pair
+        self._keep(load, pair)
         if isinstance(pair.old, Failed):
             self.obstacles[pair.old.error] += 1
-        elif isinstance(pair.new, Failed):
-            self.failing = self.failing or FailingLoad(load, pair.new.error)
-        else:
+        elif not pair.has_failed:
             self.compared += 1
 
     def find_worsenings(self, loads: Sequence[Load]) -> None:

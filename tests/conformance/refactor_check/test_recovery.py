@@ -162,6 +162,17 @@ def test_a_version_that_cannot_run_a_load_gives_no_figures():
     assert compared(today(), lacking, [load]).failing.load == load
 
 
+def test_an_error_with_a_seed_that_confirms_a_worsening_is_reported(monkeypatch):
+    def slow_or_failing(core, load):
+        if (core, load.seed) == ("new", 2):
+            raise KeyError(7)
+        return Figures(0, 5 if core == "new" else 0, 0, 0, 0, 100)
+
+    monkeypatch.setattr(f"{Comparison.__module__}.measure", slow_or_failing)
+    found = compared("old", "new", [Load(rate=5)])
+    assert found.failing == (Load(rate=5, seed=2), "KeyError: 7")
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("name", SLOWER)
 def test_drawn_loads_find_a_slower_rule_for_copies(name):
