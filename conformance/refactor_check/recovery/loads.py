@@ -23,6 +23,7 @@ _RANGES = {
     "loss": (0, 100),
     "follower_loss": (0, 100),
     **dict.fromkeys(("shared", "down", "failover"), (0, 1)),
+    "seed": (0, 10**40),  # a drawn load's is a multiple of `--seed`, which may be a date or a hash
 }
 _USUAL_RANGE = 0, 1_000_000
 

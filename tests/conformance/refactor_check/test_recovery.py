@@ -136,7 +136,8 @@ def test_a_figure_is_worse_beyond_its_threshold_unless_more_was_applied():
 
 def test_each_value_is_drawn_and_each_load_can_be_typed():
     assert {name for load in LOADS for name in load.changed()} == vars(Load()).keys()
-    assert [parse_load(str(load)) for load in LOADS] == LOADS
+    loads = [*LOADS, draw_load(2**66)]
+    assert [parse_load(str(load)) for load in loads] == loads
 
 
 @pytest.mark.parametrize(
