@@ -8,6 +8,7 @@ from importlib import import_module
 
 import pytest
 
+from ionian.cli.main import run
 from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.recovery.comparison import Comparison
 from ionian.conformance.refactor_check.recovery.figures import Figures, worse_figures
@@ -153,6 +154,12 @@ def test_each_value_is_drawn_and_each_load_can_be_typed():
 def test_a_wrong_load_is_refused(text, message):
     with pytest.raises(IonianError, match=message):
         parse_load(text)
+
+
+@pytest.mark.parametrize("option", ["--nodes", "--seed", "--seeds"])
+def test_an_option_that_a_load_would_ignore_is_refused(option, capsys):
+    assert run(["refine", "impl", "raft", "--against=HEAD", "--load=rate=5", option, "5"]) == 2
+    assert f"leave {option} out" in " ".join(capsys.readouterr().err.split())
 
 
 def test_a_version_that_cannot_run_a_load_gives_no_figures():
