@@ -37,6 +37,7 @@ class CoveredRun:
     """A script with its nodes, as in `gap/3`, or a seed's nth other run, as in `3.17`."""
     method: str
     arguments: tuple[Any, ...]
+    keywords: Mapping[str, Any]
     cost: int
     """Its events and its steps of the spec."""
     effects: Mapping[int, int]
@@ -44,7 +45,7 @@ class CoveredRun:
 
     def make(self, runs: Runs) -> Outcome:
         """Repeat it."""
-        outcome: Outcome = getattr(runs, self.method)(*self.arguments)
+        outcome: Outcome = getattr(runs, self.method)(*self.arguments, **self.keywords)
         return outcome
 
 
@@ -74,7 +75,8 @@ def covered_runs(
                     name = f"{planned.args[0].__name__}/{nodes}"
                 else:
                     name = f"{seed}.{next(positions)}"
-                yield CoveredRun(name, method, planned.args, cost, at_import | probes.effects)
+                effects = at_import | probes.effects
+                yield CoveredRun(name, method, planned.args, planned.keywords, cost, effects)
 
 
 def runs_for(number: int, covered: Sequence[CoveredRun]) -> list[CoveredRun]:

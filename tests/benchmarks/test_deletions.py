@@ -9,6 +9,7 @@ from types import FunctionType, SimpleNamespace
 import pytest
 
 from benchmarks.mutation import exhaustive
+from benchmarks.mutation.deletion_trials import covered_runs
 from benchmarks.mutation.deletions import Place, deletions_of, loaded_functions
 from benchmarks.mutation.effects import Probes
 from ionian.conformance.campaign import IMPLEMENTATIONS
@@ -94,6 +95,14 @@ def test_the_command_finds_a_mutant_names_a_survivor_and_resumes(monkeypatch, tm
     monkeypatch.delattr(exhaustive, "trial")
     assert exhaustive.main() == 1
     assert capsys.readouterr().out == printed
+
+
+def test_a_trial_repeats_a_run_with_its_extras(monkeypatch):
+    runs = IMPLEMENTATIONS["multi_paxos"]
+    only = partial(runs.with_any_ids, 0, 0, 3, extras="0.1")
+    monkeypatch.setattr(Runs, "plan", lambda *_: [only])
+    (covered,) = covered_runs(runs, range(1), [], {})
+    assert covered.make(runs).events == only().events != only(extras="").events
 
 
 def test_a_function_that_runs_at_the_import_gets_its_mutants(monkeypatch, tmp_path, capsys):
