@@ -36,13 +36,14 @@ from ionian.conformance.refactor_check.source_diff.uncommitted import (
 )
 from ionian.conformance.runs_by_core import RunsByCore
 from ionian.conformance.scenarios.arguments import argument_gaps
+from ionian.conformance.scenarios.families import OFF_COURSE, UNDECIDED, WITHOUT_DEMANDS
 from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.limits import fixed_numbers, prepare_limits
 from ionian.conformance.scenarios.option_values import unvaried
 from ionian.conformance.scenarios.outcome import Failure, Outcome, States
 from ionian.conformance.scenarios.quick_runs import Order
 from ionian.conformance.scenarios.replay import Play
-from ionian.conformance.scenarios.runs import OFF_COURSE, UNDECIDED, WITHOUT_DEMANDS, Planned, Runs
+from ionian.conformance.scenarios.runs import Planned, Runs
 from ionian.errors import IonianError
 from ionian.folders import path_of
 from ionian.impl.options import Option

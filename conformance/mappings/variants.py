@@ -159,7 +159,7 @@ def _reference(core: Core, file: str, base: str) -> str:
 def _check_limits(core: Core, spec: type[Protocol], shipped: ir.ProtocolIR) -> None:
     if not_taken_over(spec):
         # A subclass has no optional part, such as leases, unless it asks for it. The runs then
-        # leave that part off (`Runs.undrawn`), so its actions do not count as dropped.
+        # leave that part off (`System.undrawn`), so its actions do not count as dropped.
         shipped = replace(with_switches(shipped, []), switches=())
     check_spec(spec.ir, shipped, core.nodes, has_leaders=bool(core.proposals))
 

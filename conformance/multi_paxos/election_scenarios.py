@@ -10,7 +10,7 @@ from ionian.conformance.scenarios.contract import (
 )
 from ionian.conformance.scenarios.duel import demand_end_of_duel
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.multi_paxos.messages import Accept, VotedUpTo
 
 _BRISK = {"election_ticks": 3, "heartbeat_ticks": 1}

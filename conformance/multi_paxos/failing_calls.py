@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.failing_calls import PlainCaller, Recording
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.multi_paxos import Interval, Node, ProposalRefused, Ready
 from ionian.impl.paxos import PaxosError
 

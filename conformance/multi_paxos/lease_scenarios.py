@@ -9,7 +9,7 @@ from ionian.conformance.oracles.checks import (
     promise,
 )
 from ionian.conformance.scenarios.contract import demand_rest
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.multi_paxos import Config
 from ionian.impl.multi_paxos.messages import LeaseRequest
 from ionian.impl.options import draw_tested

@@ -34,7 +34,8 @@ from ionian.conformance.scenarios.recovery.bounded_calls import (
 )
 from ionian.conformance.scenarios.recovery.disturbances import DISTURBANCES
 from ionian.conformance.scenarios.resource_use import BRISK, ELECTION_TICKS, demand_bounded_memory
-from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.conformance.scenarios.runs import Runs
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.multi_paxos import Accepted, Config, Run
 from ionian.impl.options import draw_tested
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos

@@ -42,7 +42,8 @@ from ionian.conformance.scenarios.even_timeouts import timeouts_are_even
 from ionian.conformance.scenarios.freedoms import FREEDOMS_OF_LOGS
 from ionian.conformance.scenarios.recovery.bounded_calls import long_log_is_read_in_batches
 from ionian.conformance.scenarios.recovery.disturbances import DISTURBANCES, compaction_under_load
-from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.conformance.scenarios.runs import Runs
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.options import draw_tested
 from ionian.impl.raft import Config
 from ionian.impl.raft.messages import InstallSnapshot

@@ -1,6 +1,9 @@
 """Generates runs. Each event is a method call on a cluster, so every run can be replayed.
 
-- `runs.py` plans the runs of a seed, `execution.py` executes one, and `outcome.py` has the result.
+- `system.py` describes a system under test, and `draws.py` draws the schedules of its random runs.
+- `families.py` has a method for each family of runs, and `runs.py` plans those of a seed.
+- `execution.py` executes one run, and `outcome.py` has the result.
+- `scenario_settings.py` gives a scripted run its own settings.
 - `quick_runs.py` lists the runs of the short test. `edited_log.py` tells when it has more.
 - `consequences.py` continues a run from a broken promise, to see whether the cluster gets stuck.
 - `option_values.py` draws the options of features, and records the values of all options.

@@ -26,7 +26,7 @@ from ionian.conformance.oracles.liveness import Stuck, World, leadership
 from ionian.conformance.oracles.long_wait import SERVICE
 from ionian.conformance.oracles.steady_load.requests import Command
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.host import LogHost
 from ionian.impl.options import options_of
 from ionian.impl.simulation.cluster import CONFIGS

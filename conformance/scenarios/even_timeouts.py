@@ -10,7 +10,7 @@ from functools import partial
 
 from ionian.conformance.oracles.checks import EVERY_PROTOCOL, promise
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 
 RANDOM_TIMEOUTS = promise(
     "random-timeouts",

@@ -24,7 +24,7 @@ from ionian.conformance.oracles.checks import (
     time_bound,
 )
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 
 TIMEOUT, DEADLINE, _LEASE = 16, 7, 40
 """In ticks."""

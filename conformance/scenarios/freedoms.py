@@ -11,7 +11,7 @@ from functools import partial
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.contract import READ_ENDS, demand_single_answers, stabilized
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 
 
 def _read_together(c: ScriptedCluster, readers: Sequence[int], context: bytes) -> None:

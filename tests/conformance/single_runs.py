@@ -4,9 +4,9 @@ from collections import Counter
 from random import Random
 
 from ionian.conformance.scenarios.execution import execute
+from ionian.conformance.scenarios.families import UNDECIDED
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.conformance.scenarios.replay import Play
-from ionian.conformance.scenarios.runs import UNDECIDED
 
 
 def random_events(runs, seed, nodes, count=2_000):

@@ -8,8 +8,8 @@ import pytest
 from ionian.cli.main import run
 from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
 from ionian.conformance.oracles.invariant_sampling import FAILED
+from ionian.conformance.scenarios.families import UNDECIDED
 from ionian.conformance.scenarios.outcome import Failure
-from ionian.conformance.scenarios.runs import UNDECIDED
 
 
 def campaign(**found) -> Campaign:

@@ -23,7 +23,8 @@ from ionian.conformance.raft.refinement.rules.replies import TO_THE_ASKER
 from ionian.conformance.scenarios.contract import read_outlives_a_former_leader
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.replay import Play
-from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.conformance.scenarios.runs import Runs
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.errors import IonianError
 from ionian.impl.raft import Config, Overloaded
 from ionian.impl.simulation.cluster import CONFIGS

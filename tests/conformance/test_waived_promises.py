@@ -12,7 +12,8 @@ from ionian.conformance.oracles.checks import Kind
 from ionian.conformance.oracles.promises import promises_of
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.raft import RaftCluster
-from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.conformance.scenarios.runs import Runs
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.raft import election
 from ionian.report.implementations.conformance import text
 from ionian.spec.rules.candidates import RULES

@@ -3,7 +3,8 @@
 import re
 from typing import get_args
 
-from ionian.conformance.scenarios.runs import MODEL_BASED, SCRIPTED, WITH_OUTAGE
+from ionian.conformance.scenarios.execution import SCRIPTED
+from ionian.conformance.scenarios.families import MODEL_BASED, WITH_OUTAGE
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Kind
 from tests.docs.pages import text_of

@@ -30,7 +30,7 @@ from ionian.conformance.scenarios.contract import (
     elected,
     stabilized,
 )
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.conformance.scenarios.worst_case_caller import LaxStorage
 from ionian.impl.raft import (
     Entries,

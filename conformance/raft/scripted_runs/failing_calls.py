@@ -5,7 +5,7 @@ from typing import cast
 
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.failing_calls import PlainCaller, Recording
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.raft import MemoryStorage, ProposalRefused, Raft, RaftError, Ready, Storage
 
 _TIMEOUT = 4

@@ -19,7 +19,7 @@ from ionian.conformance.scenarios.first_attempt import (
     timed,
     within,
 )
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.raft.messages import InstallSnapshot, RequestVote
 
 _LEASE = 40

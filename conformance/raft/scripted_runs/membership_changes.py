@@ -14,7 +14,7 @@ from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.raft.scripted_runs.stopping_nodes import removed_nodes_stop
 from ionian.conformance.scenarios.contract import stabilized
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.raft import Members
 from ionian.impl.raft.messages import RequestVote, TimeoutNow
 

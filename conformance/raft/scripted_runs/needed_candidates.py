@@ -10,7 +10,7 @@ from functools import partial
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement.mapping import members_of
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.raft import Members
 
 _ROUNDS = 40

@@ -1,7 +1,7 @@
 """Scripted runs for `campaign`, `applied` and `max_inflight_bytes`. The checker has their rules."""
 
 from ionian.conformance.raft.cluster import RaftCluster
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 
 
 @with_settings(spares=1)

@@ -9,7 +9,7 @@ from ionian.conformance.scenarios.resource_use import (
     ELECTION_TICKS,
     demand_bounded_memory,
 )
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.raft import Members
 
 _HINTS = promise(

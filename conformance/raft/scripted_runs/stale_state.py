@@ -6,7 +6,7 @@ Each needs several faults in one order, so random runs miss them.
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.raft.actions.situations import lose_all
 from ionian.conformance.raft.cluster import RaftCluster
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.raft.messages import InstallSnapshot
 
 _BRISK = {"election_ticks": 3, "pre_vote": False, "check_quorum": False}

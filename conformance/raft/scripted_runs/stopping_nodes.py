@@ -11,7 +11,7 @@ from ionian.conformance.oracles.steady_load.requests import Change
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios.contract import elected
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 
 _TIMEOUT = 3
 _NEEDED = safety("may-stop", "`may_stop` is false at a member, and at a node that has yet to join.")

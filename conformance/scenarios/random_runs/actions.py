@@ -200,4 +200,4 @@ ACTIONS = {
     "stabilize": ActionKind(lambda p: p.c.stabilize(), 0.3),
     "lower_limits": ActionKind(lambda p: p.chaos.lower_limits()),
 }
-"""The table of actions. `Runs.actions` adds the rows of an implementation."""
+"""The table of actions. `Draws.actions` adds the rows of an implementation."""

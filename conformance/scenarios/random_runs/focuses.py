@@ -1,4 +1,4 @@
-"""The focuses of random runs that do not depend on the implementation. `runs.py` has the rest."""
+"""The focuses of random runs that do not depend on the implementation. `draws.py` has the rest."""
 
 from random import Random
 from typing import Any

@@ -14,7 +14,7 @@ from ionian.conformance.oracles.checks import promise
 from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.recovery.storage_reads import CountingStorage, count_reads
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 from ionian.impl.host import events
 from ionian.impl.multi_paxos import Log, Prepare, Vote
 

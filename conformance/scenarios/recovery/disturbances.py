@@ -4,7 +4,7 @@ from math import inf
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.recovery.load import BATCH_BYTES, ELECTION_TICKS, Load
-from ionian.conformance.scenarios.runs import with_settings
+from ionian.conformance.scenarios.scenario_settings import with_settings
 
 _scaled_down = with_settings(max_batch_bytes=BATCH_BYTES, election_ticks=ELECTION_TICKS)
 

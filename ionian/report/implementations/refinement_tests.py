@@ -22,7 +22,7 @@ from ionian.conformance.oracles.invariant_sampling import HELD
 from ionian.conformance.oracles.promises import BrokenPromise
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.scenarios.execution import SCRIPTED
-from ionian.conformance.scenarios.runs import MODEL_BASED, WITH_OUTAGE
+from ionian.conformance.scenarios.families import MODEL_BASED, WITH_OUTAGE
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
 from ionian.model_check.shared.words.wording import counted, duration, listed, number
 from ionian.page_paths import with_paths

@@ -9,7 +9,7 @@ from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft import OwnRaftCluster
 from ionian.conformance.own_raft.runs import runs_of
-from ionian.conformance.scenarios.runs import UNDECIDED
+from ionian.conformance.scenarios.families import UNDECIDED
 from ionian.model_check.shared.given_steps.run import Run
 from tests.conformance.own_raft.changed_rafts import (
     BUGS,

@@ -16,7 +16,7 @@ from ionian.conformance.own_raft.applied import APPLIED
 from ionian.conformance.own_raft.loading import load, reference_to
 from ionian.conformance.own_raft.runs import runs_of
 from ionian.conformance.own_raft.situations import votes_just_after_their_election
-from ionian.conformance.scenarios.runs import UNDECIDED
+from ionian.conformance.scenarios.families import UNDECIDED
 from tests.conformance.own_raft import changed_asyncio_rafts as rafts
 from tests.conformance.own_raft.changed_asyncio_rafts import Node, adapted, changed
 from tests.conformance.own_raft.changed_rafts import EXAMPLE

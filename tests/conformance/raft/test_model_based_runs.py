@@ -9,9 +9,9 @@ from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.model_based_runs.follow import stored_routes
 from ionian.conformance.raft.model_based_runs.search import find, searches
 from ionian.conformance.raft.scenarios import RUNS
+from ionian.conformance.scenarios.families import UNDECIDED
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.conformance.scenarios.random_runs.stale_messages import deliver_stale
-from ionian.conformance.scenarios.runs import UNDECIDED
 from ionian.impl.raft.messages import Message
 from tests.conformance.mutants.catalogue import named
 from tests.conformance.single_runs import focused, random_events
