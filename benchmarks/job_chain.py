@@ -46,7 +46,8 @@ def longest_chain(own_seconds: float, calls: Sequence[Call], command: int) -> fl
     """`own_seconds` is the time of the main thread of the process `command`."""
     seconds = {kind: [each.seconds for each in calls if each.kind == kind] for kind in _JOBS}
     within = sum(each.seconds for each in calls if each.kind in _JOBS and each.process == command)
-    proof, slowest = sum(seconds["proof"]), dict.fromkeys(("solver", "obligation"), 0.0)
+    proof = sum(seconds["proof"])
+    slowest = dict.fromkeys(("solver", "obligation"), 0.0)
     for call in calls:
         if call.kind in slowest:
             slowest[call.kind] = max(slowest[call.kind], call.seconds)

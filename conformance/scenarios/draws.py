@@ -157,7 +157,8 @@ class Draws(System):
         """A family's settings, and those that the string `extras` seeds. It may be empty."""
         if not extras:
             return {**settings}
-        random, protocol = Random(f"extras of {extras}"), self.cluster.protocol
+        random = Random(f"extras of {extras}")
+        protocol = self.cluster.protocol
         more = extra_settings.draw_options(random, protocol, self._settings(random, nodes))
         if bounds is Bounds.BACKLOG:
             more = extra_settings.for_load(random, more)

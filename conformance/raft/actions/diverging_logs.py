@@ -84,7 +84,8 @@ class DivergingLogs:
 
     def _campaign(self, candidate: int, elections: int) -> bool:
         """Only votes travel. Returns whether the candidate leads."""
-        c, rivals = self._cluster, self._rivals
+        c = self._cluster
+        rivals = self._rivals
         positions = {n: position for position, n in enumerate(c.ids, 1)}
         for _ in range(elections):
             voters = tuple(map(positions.__getitem__, self._random.sample(rivals, len(rivals))))

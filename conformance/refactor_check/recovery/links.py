@@ -26,7 +26,8 @@ class Schedule:
 
     def run(self, duration: float, max_calls: float = inf) -> None:
         """Let time pass. It stops early when `calls` reaches the maximum."""
-        end, due = self.now + duration, self._due
+        end = self.now + duration
+        due = self._due
         while due and due[0][0] <= end:
             if self.calls >= max_calls:
                 return
@@ -44,7 +45,9 @@ class LimitedLink(ABC):
         """The latency and the losses."""
         self.max_queued_bytes = inf
         self._bytes_per_microsecond = 1.0
-        self._schedule, self._random, self._deliver = schedule, random, deliver
+        self._schedule = schedule
+        self._random = random
+        self._deliver = deliver
 
     def set_capacity(self, megabits: float) -> None:
         """Change what the link carries in a second, for the messages from now on."""

@@ -91,7 +91,8 @@ class Load:
 
     def simpler(self, name: str) -> Iterator[Load]:
         """Loads in which one value is nearer to its default, the nearest first."""
-        value, default = getattr(self, name), getattr(Load, name)
+        value = getattr(self, name)
+        default = getattr(Load, name)
         if value != default:
             yield replace(self, **{name: default})
         if value // 2 > default:

@@ -24,7 +24,8 @@ from ionian.impl.simulation.network import Link
 HOSTS = {"raft": "RaftHost", "multi_paxos": "MultiPaxosHost"}
 """The class of the host, for each core that replicates a log."""
 _TICK = 100 * MILLISECOND
-_LEADER, _FOLLOWER = 1, 2
+_LEADER = 1
+_FOLLOWER = 2
 _FAULTS_AT = SECOND
 _LEADER_IS_DOWN = 3 * SECOND
 _TIME_TO_FINISH = 8 * SECOND
@@ -98,7 +99,8 @@ class _TimedRun:
         return Random(f"{purpose}, seed {self._load.seed}")
 
     def run(self) -> Figures:
-        load, schedule = self._load, self._schedule
+        load = self._load
+        schedule = self._schedule
         self._elect()
         self._start_faults()
         clients_end = schedule.now + load.seconds * SECOND
@@ -135,8 +137,10 @@ class _TimedRun:
     # --- Faults
 
     def _start_faults(self) -> None:
-        load, after = self._load, self._schedule.after
-        delay, jitter = load.delay_ms * MILLISECOND, load.jitter_ms * MILLISECOND
+        load = self._load
+        after = self._schedule.after
+        delay = load.delay_ms * MILLISECOND
+        jitter = load.jitter_ms * MILLISECOND
         path = Link(Uniform(delay, delay + jitter), load.loss / 100)
         for way, link in self._links.items():
             link.path = path.worse(load.follower_loss / 100, 0, 0) if _FOLLOWER in way else path
@@ -183,7 +187,8 @@ class _TimedRun:
             ("client", load.rate, [command] * load.batch),
             ("small client", load.small_rate, [bytes(SMALL_BYTES)]),
         ):
-            random, seconds = self._random(client), 0.0
+            random = self._random(client)
+            seconds = 0.0
             while rate and (seconds := seconds + random.expovariate(rate)) < load.seconds:
                 self._schedule.after(seconds * SECOND, self._offer, commands)
         if load.burst:
@@ -245,7 +250,8 @@ class _TimedRun:
         host, ready = write
         if host.writing is not ready:  # the host has crashed since
             return
-        applied_index, now = host.applied_index, self._schedule.now
+        applied_index = host.applied_index
+        now = self._schedule.now
         self._send(self._call(self._events.FinishWrite(host.id)))
         if host.applied_index > applied_index:
             host.completed.clear()

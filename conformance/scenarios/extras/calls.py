@@ -87,7 +87,8 @@ class _Caller:
 
         Each kind of message gets about as many copies, however rare it is.
         """
-        c, link = self._c, (sender, receiver)
+        c = self._c
+        link = (sender, receiver)
         arriving = c.links[link][position : position + 1]
         self._interrupt(receiver)
         method(sender, receiver, position, again)
@@ -107,7 +108,8 @@ class _Caller:
 
     def _burst(self, n: int) -> None:
         """Commands of mixed sizes arrive, most in a Ready of their own."""
-        c, random = self._c, self._random
+        c = self._c
+        random = self._random
         for _ in range(random.choice([2, 4, 8])):
             c.propose(n, c.command_of(c.requests + 1) + b"." * random.choice(_PADDINGS))
             if random.random() < 0.7:

@@ -37,17 +37,21 @@ class Recovery:
     """The comparison of recovery. With `is_accepted`, a clear worsening is only a note."""
 
     def __init__(self, campaign: Campaign, revision: Revision, *, is_accepted: bool) -> None:
-        self.campaign, self.revision, self.is_accepted = campaign, revision, is_accepted
+        self.campaign = campaign
+        self.revision = revision
+        self.is_accepted = is_accepted
         protocol = campaign.system.cluster.package().rpartition(".")[2]
         options = campaign.system.fixed
         self.extent = Extent.ENDED_EARLY if protocol in HOSTS else Extent.NO_LOG
         copy = Copy(revision.files)
-        old, new = Core(copy.module, protocol, options), Core(import_module, protocol, options)
+        old = Core(copy.module, protocol, options)
+        new = Core(import_module, protocol, options)
         self.comparison = Comparison(old, new, copy.as_written)
 
     def compare_drawn_loads(self, seeds: Iterable[int]) -> None:
         """Each seed has loads of its own, so the time is in proportion to that of the runs."""
-        campaign, comparison = self.campaign, self.comparison
+        campaign = self.campaign
+        comparison = self.comparison
         if campaign.nodes is not None and campaign.nodes < MIN_NODES:
             self.extent = Extent.TOO_FEW_NODES
             return
@@ -84,7 +88,8 @@ class Recovery:
     @property
     def caveats(self) -> Iterator[Caveat]:
         """A worsening, and the loads that a version cannot run."""
-        comparison, place = self.comparison, self.campaign.system.place
+        comparison = self.comparison
+        place = self.campaign.system.place
         if comparison.failing is not None:
             what = f"{place} raises an error under a load that {self.revision} can run"
             yield Caveat("skipped", what, effect="not_green")
@@ -99,7 +104,8 @@ class Recovery:
 
     def to_json(self) -> dict[str, object]:
         """The whole comparison."""
-        comparison, failing = self.comparison, self.comparison.failing
+        comparison = self.comparison
+        failing = self.comparison.failing
         return {
             "status": self.extent.name.lower(),
             "loads": comparison.compared,

@@ -15,7 +15,8 @@ class SingleLoad:
     def __init__(
         self, campaign: Campaign, revision: str, text: str, *, accepts_slower: bool
     ) -> None:
-        load, system = parse_load(text), campaign.system
+        load = parse_load(text)
+        system = campaign.system
         self.recovery = Recovery(
             campaign, revision_of(system, revision), is_accepted=accepts_slower
         )

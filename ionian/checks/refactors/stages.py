@@ -176,7 +176,9 @@ class Pipeline:
     # --- Recovery
 
     def _compare_recovery(self, seeds: Iterable[int]) -> None:
-        recovery, versions, behaviour = self._recovery, self._versions, self.behaviour
+        recovery = self._recovery
+        versions = self._versions
+        behaviour = self.behaviour
         if recovery.extent is Extent.NO_LOG:
             return
         has_edits = any(file.startswith("impl/") for file in versions.changed_files)

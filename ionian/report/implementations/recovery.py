@@ -65,7 +65,8 @@ def _errors(recovery: Recovery, most: int | None) -> Iterator[str]:
 
 def _command(recovery: Recovery, load: Load) -> Command:
     system = recovery.campaign.system
-    name, options = system.name.replace("_", "-"), set_options(system.fixed)
+    name = system.name.replace("_", "-")
+    options = set_options(system.fixed)
     revision = quoted(recovery.revision.name)
     return Command(f"  ionian refine impl {name}{options} --against {revision} --load {load}")
 
@@ -79,14 +80,17 @@ def _shown(figures: Figures, name: str) -> str:
 
 def print_load(out: Console, check: SingleLoad) -> None:
     """Print the figures of one load, and the verdict."""
-    recovery, result = check.recovery, check.result
-    place, revision = recovery.campaign.system.place, recovery.revision
+    recovery = check.recovery
+    result = check.result
+    place = recovery.campaign.system.place
+    revision = recovery.revision
     if result is None:
         put(out, next(_errors(recovery, None)), 0)
     else:
         put(out, f"{f'median of {SEEDS_TO_CONFIRM} seeds':<20}{'old':>10}{'new':>10}", 0)
         for name, words in _NAMES.items():
-            old, new = _shown(result.old, name), _shown(result.new, name)
+            old = _shown(result.old, name)
+            new = _shown(result.new, name)
             mark = "  clearly worse" if name in result.worse else ""
             put(out, f"{words:<20}{old:>10}{new:>10}{mark}", 0)
         for line in _THRESHOLD:
