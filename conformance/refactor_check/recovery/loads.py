@@ -23,6 +23,7 @@ _RANGES = {
     "loss": (0, 100),
     "follower_loss": (0, 100),
     **dict.fromkeys(("shared", "down", "failover"), (0, 1)),
+    "seed": (0, 10**40),  # a drawn load's is a multiple of `--seed`, which may be a date or a hash
 }
 _USUAL_RANGE = 0, 1_000_000
 
@@ -90,7 +91,8 @@ class Load:
 
     def simpler(self, name: str) -> Iterator[Load]:
         """Loads in which one value is nearer to its default, the nearest first."""
-        value, default = getattr(self, name), getattr(Load, name)
+        value = getattr(self, name)
+        default = getattr(Load, name)
         if value != default:
             yield replace(self, **{name: default})
         if value // 2 > default:

@@ -8,6 +8,7 @@ from importlib import import_module
 
 import pytest
 
+from ionian.cli.main import run
 from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.recovery.comparison import Comparison
 from ionian.conformance.refactor_check.recovery.figures import Figures, worse_figures
@@ -136,7 +137,8 @@ def test_a_figure_is_worse_beyond_its_threshold_unless_more_was_applied():
 
 def test_each_value_is_drawn_and_each_load_can_be_typed():
     assert {name for load in LOADS for name in load.changed()} == vars(Load()).keys()
-    assert [parse_load(str(load)) for load in LOADS] == LOADS
+    loads = [*LOADS, draw_load(2**66)]
+    assert [parse_load(str(load)) for load in loads] == loads
 
 
 @pytest.mark.parametrize(
@@ -154,12 +156,29 @@ def test_a_wrong_load_is_refused(text, message):
         parse_load(text)
 
 
+@pytest.mark.parametrize("option", ["--nodes", "--seed", "--seeds"])
+def test_an_option_that_a_load_would_ignore_is_refused(option, capsys):
+    assert run(["refine", "impl", "raft", "--against=HEAD", "--load=rate=5", option, "5"]) == 2
+    assert f"leave {option} out" in " ".join(capsys.readouterr().err.split())
+
+
 def test_a_version_that_cannot_run_a_load_gives_no_figures():
     load, lacking = Load(rate=5), today(newer_option=1)
     found = compared(lacking, today(), [load])
     assert (found.compared, found.failing, found.worsenings) == (0, None, [])
     assert "newer_option" in next(iter(found.obstacles))
     assert compared(today(), lacking, [load]).failing.load == load
+
+
+def test_an_error_with_a_seed_that_confirms_a_worsening_is_reported(monkeypatch):
+    def slow_or_failing(core, load):
+        if (core, load.seed) == ("new", 2):
+            raise KeyError(7)
+        return Figures(0, 5 if core == "new" else 0, 0, 0, 0, 100)
+
+    monkeypatch.setattr(f"{Comparison.__module__}.measure", slow_or_failing)
+    found = compared("old", "new", [Load(rate=5)])
+    assert found.failing == (Load(rate=5, seed=2), "KeyError: 7")
 
 
 @pytest.mark.long
