@@ -91,7 +91,7 @@ class Repair:
         loss = self.losses.get(first_slot)
         if loss is None:
             return False
-        interval = self._config.heartbeat_ticks << max(loss.copies - 1, 0)
+        interval = ceil(self._config.heartbeat_ticks) << max(loss.copies - 1, 0)
         interval = min(interval + self.delay(loss.size), self._config.election_ticks)
         return now - loss.changed_at < interval
 

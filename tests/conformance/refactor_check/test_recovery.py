@@ -221,3 +221,8 @@ def test_the_command_reports_a_worsening_repeats_it_and_accepts_it(tmp_path):
     accepted = repository.ionian(f"{words} --accept-slower")
     assert accepted.status == 0
     assert "which is accepted" in accepted.text
+
+
+def test_multi_paxos_takes_ticks_that_a_division_has_given():
+    load = Load(rate=50, loss=20)
+    assert measure(today(heartbeat_ticks=2.0), load) == measure(today(heartbeat_ticks=2), load)
