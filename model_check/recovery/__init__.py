@@ -33,6 +33,7 @@ Start at `check.py`.
 - `participants.py`: the nodes that must be live for a step.
 - `delivery.py`, `senders.py`: the messages that a step may act on.
 - `undeclared.py`: the sets that are tried both ways.
+- `prohibitions.py`: the steps that an emptied set no longer forbids.
 - `listing.py`: lists the reachable states, and finds a short run to one.
 - `starts.py`: turns these states into starts, and into rows for any scope.
 - `stuck_starts.py`: the first two steps above. `alarms.py`: the last two.

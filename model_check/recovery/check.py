@@ -9,6 +9,7 @@ from ionian.language.parsing.recovery_roles import listing
 from ionian.model_check.explore.common.contract import Options, Stopped, time_is_up
 from ionian.model_check.recovery.alarms import Confirmed, confirmed, fewer_faults
 from ionian.model_check.recovery.crashed_nodes import always_spares_a_quorum, is_set_only_by_faults
+from ionian.model_check.recovery.prohibitions import forbidden_by
 from ionian.model_check.recovery.result import Finding, RecoveryResult, Remedy, Undecided
 from ionian.model_check.recovery.starts import first_state, refuse_inner_maps
 from ionian.model_check.recovery.stuck_starts import OBSTACLES, StartSearch, reason_for
@@ -170,6 +171,9 @@ def _gaps(check: StartSearch) -> Iterator[Caveat]:
             own.delivery.unchecked
         ),
         "messages that may reach any live node in a recovery": own.delivery.unaddressed,
+        "steps that a recovery may take because a lost message no longer forbids them": (
+            forbidden_by(own.messages, own)
+        ),
     }
     for what, names in gaps.items():
         yield from naming("assumed", what, names, routine=True)

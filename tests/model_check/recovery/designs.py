@@ -127,6 +127,12 @@ class VotesOnce(Votes, variant=True):
         super().vote(n)
 
 
+class ForgetsItsVote(VotesOnce):
+    """recovers: an emptied set forbids nothing, so the verdict names the action."""
+
+    recovery_check = Recovery(messages=("votes",))
+
+
 class CountsInABranch(VotesOnce, variant=True):
     """never: an `if` is a guard, too."""
 

@@ -75,7 +75,8 @@ def test_an_alarm_names_what_the_user_has_chosen_and_edited():
     [
         ("Votes", []),
         ("CountsInTwoBranches", [("count",)]),
-        ("TellsUnlessSent", [("news",)]),
+        ("ForgetsItsVote", [("vote",)]),
+        ("TellsUnlessSent", [("news",), ("tell",)]),
         ("AMinorityCrashes", [()]),
     ],
 )
