@@ -69,9 +69,14 @@ def _kept_and_emptied(check: StartSearch, after: Trace | None) -> RecoveryResult
     names = received_from(check.own)
     if kept.is_stuck or not names:
         return kept
-    declared = check.recovery.declared
-    as_messages = replace(declared, messages=(*declared.messages, *names))
-    emptied = _result(check.declaring(replace(check.recovery, declared=as_messages)), after)
+    emptied = _result(_with_messages(check, names), after)
+    # One of the sets may be a sender's memory, whose loss lets it repeat a lost message.
+    if emptied.finding is Finding.RECOVERS and names[1:] and forbidden_by(names, check.own):
+        for name in names:
+            if (alone := _result(_with_messages(check, (name,)), after)).is_stuck:
+                names = (name,)
+                emptied = alone
+                break
     if emptied.alarm is not None:
         # The sets may have made the starts too many, and yet be of no help after this run.
         if kept.reason and (also_kept := _result(check, emptied.alarm.trace)).is_stuck:
@@ -85,6 +90,12 @@ def _kept_and_emptied(check: StartSearch, after: Trace | None) -> RecoveryResult
         alarm = replace(emptied.alarm, remedies=remedies, undeclared=names)
         return replace(emptied, finding=Finding.NEEDS_DECLARATION, reason="", alarm=alarm)
     return kept if emptied.finding is Finding.RECOVERS and kept.reason else emptied
+
+
+def _with_messages(check: StartSearch, names: tuple[str, ...]) -> StartSearch:
+    declared = check.recovery.declared
+    as_messages = replace(declared, messages=(*declared.messages, *names))
+    return check.declaring(replace(check.recovery, declared=as_messages))
 
 
 def _result(check: StartSearch, after: Trace | None) -> RecoveryResult:

@@ -275,6 +275,23 @@ class UndeclaredVotes(VotesOnce, variant=True):
         super().vote(n)
 
 
+class UndeclaredBesideMemory(Votes, variant=True):
+    """needs_declaration: it recovers with both sets emptied, but not with only the votes."""
+
+    recovery_check = Recovery(nodes=Node, goal="all_know")
+    cast: Set[Vote]
+
+    def init(self) -> None:
+        super().init()
+        self.cast = Set()
+
+    @action
+    def vote(self, n: Node) -> None:
+        if Vote(n) not in self.cast:
+            self.cast |= {Vote(n)}
+            self.votes |= {Vote(n)}
+
+
 class UndeclaredButRepeated(Votes):
     """recovers: with the set kept, and emptied."""
 
