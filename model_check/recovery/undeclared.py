@@ -27,14 +27,12 @@ def _undeclared(after_faults: AfterFaults) -> Iterator[ir.Variable]:
         if variable.name in (*declared.remembered, *declared.durable):
             continue
         is_holder = isinstance(variable.value_type, SetType | SeqType)
-        if variable.channels or (is_holder and _is_sent_to(variable.name, after_faults)):
+        if variable.channels or (is_holder and _is_shared(variable, after_faults)):
             yield variable
 
 
 def _is_received_from(variable: ir.Variable, after_faults: AfterFaults) -> bool:
-    """A set of plain elements is the same as a map to bool, so only records count as messages."""
-    members = variable.value_type.of if isinstance(variable.value_type, SetType) else None
-    if not isinstance(members, RecordType):
+    if (members := _records_in(variable)) is None:
         return False
     actions = after_faults.spec.ir.actions
     domains = (parameter.domain for action in actions for parameter in action.parameters)
@@ -44,10 +42,19 @@ def _is_received_from(variable: ir.Variable, after_faults: AfterFaults) -> bool:
     return not is_a_relation and any(variable.name in _asked_for(action) for action in actions)
 
 
-def _is_sent_to(name: str, after_faults: AfterFaults) -> bool:
-    """Whether a step changes a variable, other than its own node's entry."""
+def _records_in(variable: ir.Variable) -> RecordType | None:
+    """A set of plain elements is the same as a map to bool, so only records count as messages."""
+    members = variable.value_type.of if isinstance(variable.value_type, SetType) else None
+    return members if isinstance(members, RecordType) else None
+
+
+def _is_shared(variable: ir.Variable, after_faults: AfterFaults) -> bool:
+    """Whether a step changes a variable beyond its own node's entry, or reads records there."""
+    name = variable.name
     actions = after_faults.spec.ir.actions
-    for action in (a for a in actions if any(name in ir.written(s) for s in a.body)):
+    writers = [a for a in actions if any(name in ir.written(s) for s in a.body)]
+    # Only its sender changes an outbox.
+    for action in actions if writers and _records_in(variable) else writers:
         if name not in after_faults.local:
             return True
         nodes = (p.as_name for p in action.parameters if p.type == after_faults.recovery.nodes)

@@ -327,6 +327,28 @@ class UndeclaredInbox(Protocol):
         return any(len(self.heard[n]) > 0 for n in Node)
 
 
+class UndeclaredOutbox(UndeclaredInbox, variant=True):
+    """needs_declaration: a set for each node, from which the others receive."""
+
+    dropped_actions = ("send", "hear")
+    outbox: Map[Node, Set[News]]
+
+    def init(self) -> None:
+        super().init()
+        self.outbox = {n: Set() for n in Node}
+
+    @action
+    def post(self, n: Node) -> None:
+        require(not self.has_sent)
+        self.has_sent = True
+        self.outbox[n] |= {News(n)}
+
+    @action
+    def fetch(self, n: Node, peer: Node, m: News) -> None:
+        require(m in self.outbox[peer])
+        self.heard[n] |= {m}
+
+
 class UndeclaredWire(Protocol):
     """needs_declaration: a channel."""
 
