@@ -12,7 +12,7 @@ from ionian.language.values.context import activate
 from ionian.model_check.recovery.after_faults import AfterFaults
 from ionian.model_check.recovery.delivery import lost_copy
 from ionian.model_check.recovery.edited_code import is_within
-from ionian.model_check.recovery.participants import LIVE
+from ionian.model_check.recovery.participants import LIVE, value_of
 from ionian.model_check.recovery.result import BlockedStep
 from ionian.model_check.recovery.senders import ITSELF, Unnamed
 from ionian.model_check.shared.explaining.refusal import nearest_of, places_reached
@@ -155,7 +155,8 @@ def _unknown(name: str, state: State, step: Step, after_faults: AfterFaults) -> 
     lost = state[lost_copy(name)] if name in after_faults.delivery.with_lost_copy else ()
     senders = after_faults.delivery.senders[name]
     fields = () if isinstance(senders, Unnamed) else senders
-    actors = after_faults.actors_of(step)
+    sending = after_faults.participants[step.action].sending
+    actors = {value_of(node, dict(step.arguments)) for node in sending}
 
     def is_own(message: Any) -> bool:
         return any((message if f == ITSELF else getattr(message, f)) in actors for f in fields)

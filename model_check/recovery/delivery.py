@@ -24,7 +24,7 @@ from ionian.language.types import BOOL, SetType, TupleType, Type
 from ionian.model_check.explore.common.ir_copies import Copier, uses
 from ionian.model_check.explore.prepare.reduction.directions import against
 from ionian.model_check.recovery.participants import Participants
-from ionian.model_check.recovery.senders import ITSELF, Unnamed, senders_of
+from ionian.model_check.recovery.senders import ITSELF, Unnamed, resends, senders_of
 
 type Body = tuple[ir.Statement, ...]
 
@@ -159,6 +159,7 @@ class _Action:
         self.delivery = delivery
         self.copier = delivery.copier
         self.action = action
+        self.participants = participants
         self.nodes = participants.acting
         self.sets = delivery.senders.keys()
         self.second: dict[str, ir.Name] = {}
@@ -174,7 +175,7 @@ class _Action:
                     if self._may_be_a_resend(name):
                         self._note_unchecked()
                     elif name in self.delivery.recovery.declared.remembered:
-                        yield ir.Require(condition=self._knows(name, parameter.as_name))
+                        yield ir.Require(condition=self._may_take(name, parameter.as_name))
                     else:
                         arrived = self.delivery.has_arrived(name, parameter.as_name, self.nodes)
                         yield ir.Require(condition=arrived)
@@ -189,15 +190,34 @@ class _Action:
         senders = self.delivery.senders[name]
         return bool(self.nodes) if senders is Unnamed.NO_NODE else senders is not Unnamed.UNKNOWN
 
-    def _knows(self, name: str, message: ir.Expr) -> ir.Expr:
+    def _may_take(self, name: str, message: ir.Expr) -> ir.Expr:
+        """The test for a parameter from a remembered set."""
+        senders = self._senders(name, message)
+        own = self.participants.sending
+        if resends(self.action, name):
+            return self._knows(name, message, own)
+        if self.participants.actor is None:
+            # `self.counted[m.voter]` does not make it a step of the voter.
+            own = tuple(node for node in own if node not in senders)
+        pairs = [{sender, node} for sender in senders for node in own]
+        tests = (each for each in ir.walk(self.action) if isinstance(each, ir.Compare))
+        if any(test.operator == "==" and {test.left, test.right} in pairs for test in tests):
+            # A node takes only its own messages. So it may be their receiver, as in `tell(peer)`.
+            self._note_unchecked()
+        return self._knows(name, message, own)
+
+    def _senders(self, name: str, message: ir.Expr) -> list[ir.Expr]:
         senders = self.delivery.senders[name]
-        fields = () if isinstance(senders, Unnamed) else sorted(senders)
         sort = self.delivery.recovery.nodes
-        named = (
+        return [
             message if field == ITSELF else ir.Field(type=sort, record=message, name=field)
-            for field in fields
-        )
-        is_own = (compare(sender, "==", node) for sender in named for node in self.nodes)
+            for field in (() if isinstance(senders, Unnamed) else sorted(senders))
+        ]
+
+    def _knows(self, name: str, message: ir.Expr, own: tuple[ir.Expr, ...]) -> ir.Expr:
+        """Whether a message has arrived, or is from one of some nodes."""
+        senders = self._senders(name, message)
+        is_own = (compare(sender, "==", node) for sender in senders for node in own)
         return _any_of(self.delivery.has_arrived(name, message, self.nodes), *is_own)
 
     def _note_unchecked(self) -> None:
@@ -303,7 +323,8 @@ class _Action:
             self.delivery.tested.setdefault(self.action.name, set()).add(name)
         assert isinstance(whole.type, SetType)
         member = ir.Binder(self.copier.fresh("member"), whole.type.of, ir.SetDomain(whole))
-        known = replace(member, filters=(self._knows(name, member.as_name),))
+        is_known = self._knows(name, member.as_name, self.participants.sending)
+        known = replace(member, filters=(is_known,))
         return ir.SetComprehension(type=whole.type, element=member.as_name, binders=(known,))
 
 

@@ -30,6 +30,8 @@ class Access:
 class Participants:
     """The nodes of an action, as parameters and their fields."""
 
+    actor: ir.Expr | None
+    """The node that takes the step, if the spec or the default names one."""
     acting: tuple[ir.Expr, ...]
     """Its actor, and the nodes whose variables it uses."""
     addressees: tuple[ir.Expr, ...]
@@ -43,6 +45,14 @@ class Participants:
         """All nodes that must be live."""
         return tuple(dict.fromkeys((*self.acting, *self.addressees)))
 
+    @property
+    def sending(self) -> tuple[ir.Expr, ...]:
+        """The nodes that may send the step's messages, and remember their earlier ones.
+
+        Beside an actor, the key of a map is no such node: the map may be a table of its peers.
+        """
+        return self.acting if self.actor is None else (self.actor,)
+
 
 def participants_of(
     action: ir.Action, recovery: ParsedRecovery, local: frozenset[str]
@@ -52,17 +62,17 @@ def participants_of(
     acting = [node for node in users if node is not None]
     entries = (entry for entry in recovery.addressees if entry.action == action.name)
     addressees = tuple(filter(None, (entry.value_in(action) for entry in entries)))
+    actor = None
     presumed = None
     if declared := recovery.actors.get(action.name):
-        acting += filter(None, [declared.value_in(action)])
+        actor = declared.value_in(action)
     # A fault needs its nodes to be down, so a further node would only make it rarer.
     elif not (acting and action.name in recovery.declared.faults):
         nodes = (p.as_name for p in action.parameters if p.type == recovery.nodes)
-        first = next((node for node in nodes if node not in addressees), None)
-        if first is not None and first not in acting:
-            presumed = first
-            acting.append(first)
-    return Participants(tuple(dict.fromkeys(acting)), addressees, None in users, presumed)
+        actor = next((node for node in nodes if node not in addressees), None)
+        presumed = None if actor in acting else actor
+    acting += filter(None, [actor])
+    return Participants(actor, tuple(dict.fromkeys(acting)), addressees, None in users, presumed)
 
 
 def accesses_of(action: ir.Action) -> list[Access]:

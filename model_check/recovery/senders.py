@@ -25,7 +25,7 @@ class Unnamed(Enum):
 
 
 type Senders = frozenset[str] | Unnamed
-"""The fields that hold a node which has taken part in the sending step."""
+"""The fields that hold the node which has taken the sending step."""
 
 
 def senders_of(
@@ -39,11 +39,19 @@ def senders_of(
         # With a node in the message, that node may be an actor that the spec has not declared.
         return Unnamed.UNKNOWN if nodes in closure([type_]) else Unnamed.NO_NODE
     found = [
-        frozenset(field for field, node in fields.items() if node in participants[a.name].acting)
+        frozenset(field for field, node in fields.items() if node in participants[a.name].sending)
         for a in writers
         for fields in _sent(name, a.body, parameters_of(a), {})
     ]
     return (frozenset.intersection(*found) if found else None) or Unnamed.UNKNOWN
+
+
+def resends(action: ir.Action, name: str) -> bool:
+    """Whether an action adds to a set only what it has taken from there as a parameter."""
+    taken = [p.as_name for p in action.parameters if name in ir.reads(p.domain)]
+    changes = (s for s in ir.walk(action) if isinstance(s, ir.Insert | ir.Store))
+    sends = [s for s in changes if s.variable == name]
+    return bool(sends) and all(isinstance(s, ir.Insert) and s.element in taken for s in sends)
 
 
 def _sent(

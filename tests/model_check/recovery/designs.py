@@ -165,6 +165,40 @@ class RepeatsItsVote(VotesOnce, variant=True):
         self.votes |= {m}
 
 
+class Tallies(VotesOnce, variant=True):
+    """never: an entry for the voter in a map does not make it a step of the voter."""
+
+    dropped_actions = ("count",)
+
+    @action
+    def tally(self, m: Vote) -> None:
+        require(m in self.votes)
+        self.knows[m.voter] = True
+
+
+class TalliesInAGuard(Tallies, variant=True):
+    """never: only the actor remembers its own vote."""
+
+    dropped_actions = ("count", "tally")
+
+    @action
+    def tally_for(self, n: Node, peer: Node) -> None:
+        require(n != peer and Vote(peer) in self.votes)
+        self.knows[peer] = True
+
+
+class TakesOnlyItsOwn(Tallies, variant=True):
+    """recovers: the field may name the receiver instead, so the verdict names the action."""
+
+    dropped_actions = ("count", "tally")
+
+    @action
+    def take(self, n: Node, m: Vote) -> None:
+        require(m in self.votes)
+        require(m.voter == n)
+        self.knows[n] = True
+
+
 class OnlyNeedsAQuorum(VotesOnce):
     """recovers: the goal sees all votes."""
 

@@ -76,6 +76,7 @@ def test_an_alarm_names_what_the_user_has_chosen_and_edited():
         ("Votes", []),
         ("CountsInTwoBranches", [("count",)]),
         ("ForgetsItsVote", [("vote",)]),
+        ("TakesOnlyItsOwn", [("take",)]),
         ("TellsUnlessSent", [("news",), ("tell",)]),
         ("AMinorityCrashes", [()]),
     ],
