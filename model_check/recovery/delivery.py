@@ -184,7 +184,10 @@ class _Action:
         declared = self.delivery.recovery.declared
         changed = {variable for s in self.action.body for variable in ir.written(s)}
         only_sends = changed <= {*declared.messages, *declared.remembered}
-        return self.delivery.senders[name] is Unnamed.NO_NODE and not self.nodes and only_sends
+        senders = self.delivery.senders[name]
+        if senders is Unnamed.UNKNOWN and name in declared.remembered:
+            return only_sends and resends(self.action, name)
+        return senders is Unnamed.NO_NODE and not self.nodes and only_sends
 
     def _can_tell_the_sender(self, name: str) -> bool:
         senders = self.delivery.senders[name]

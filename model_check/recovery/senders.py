@@ -31,8 +31,9 @@ type Senders = frozenset[str] | Unnamed
 def senders_of(
     name: str, spec: ir.ProtocolIR, nodes: SortType, participants: Mapping[str, Participants]
 ) -> Senders:
-    """What all steps that add to a set have in common."""
-    writers = [a for a in spec.actions if any(name in ir.written(s) for s in a.body)]
+    """What all steps that add new messages to a set have in common."""
+    changing = (a for a in spec.actions if any(name in ir.written(s) for s in a.body))
+    writers = [action for action in changing if not resends(action, name)]
     type_ = spec.variable(name).type
     assert isinstance(type_, SetType)
     if not any(participants[action.name].acting for action in writers):

@@ -165,6 +165,39 @@ class RepeatsItsVote(VotesOnce, variant=True):
         self.votes |= {m}
 
 
+@record
+class Signal:
+    is_on: bool
+
+
+class RepeatsWithoutAName(PrimaryInSet, variant=True):
+    """recovers: the message names no sender, so the verdict names the action that repeats it."""
+
+    recovery_check = Recovery(remembered=("signals",), max_down=0)
+    dropped_actions = ("serve",)
+    signals: Set[Signal]
+
+    def init(self, primary: Node) -> None:
+        super().init(primary)
+        self.signals = Set()
+
+    @action
+    def signal(self, n: Node) -> None:
+        require(n == self.primary and len(self.signals) == 0)
+        self.signals |= {Signal(True)}
+
+    @action
+    def repeat(self, n: Node, m: Signal) -> None:
+        require(m in self.signals)
+        require(n == self.primary)
+        self.signals |= {m}
+
+    @action
+    def notice(self, n: Node, m: Signal) -> None:
+        require(m in self.signals)
+        self.served |= {n}
+
+
 class Tallies(VotesOnce, variant=True):
     """never: an entry for the voter in a map does not make it a step of the voter."""
 
