@@ -15,7 +15,7 @@ from ionian.language.errors import is_shipped
 from ionian.language.introspection.parse_record import reading_of
 from ionian.language.parsing.recovery import ParsedRecovery
 from ionian.language.scope_bounds.capping import capped
-from ionian.language.scope_bounds.conditions import TRUE, all_of, compare, exists, negated
+from ionian.language.scope_bounds.conditions import TRUE, all_of, compare, either, exists, negated
 from ionian.language.scope_bounds.inlining import with_parts
 from ionian.language.types import BOOL, SetType
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
@@ -103,6 +103,8 @@ class AfterFaults:
         for action in self.spec.ir.actions:
             named = self.participants[action.name].named
             if action.name not in self.declared.faults:
+                if self.participants[action.name].observed:
+                    return True
                 of_any_node |= {a.variable for a in accesses_of(action) if a.node not in named}
             elif named:
                 by_faults.update(*map(ir.written, action.body))
@@ -188,7 +190,12 @@ class AfterFaults:
             effects.append(ir.Store(variable=HAS_REQUESTED, keys=(), value=TRUE))
         for node in participants.named:
             is_live = ir.Member(type=BOOL, element=node, set=self._live)
-            guards.append(negated(is_live) if action.name in self.declared.faults else is_live)
+            if action.name in self.declared.faults:
+                guards.append(negated(is_live))
+            elif node in participants.observed and self.stops_a_live_node is not None:
+                guards.append(either(is_live, self._is_down(node)))
+            else:
+                guards.append(is_live)
         for parameter in action.parameters if participants.polls else ():
             domain = parameter.domain
             if isinstance(domain, ir.QuorumDomain) and domain.sort == self.recovery.nodes:
@@ -199,6 +206,11 @@ class AfterFaults:
         body = self._among_live(action.body) if participants.polls else action.body
         first = (ir.Require(condition=guard) for guard in guards if guard is not TRUE)
         return replace(action, body=(*first, *body, *effects))
+
+    def _is_down(self, node: ir.Expr) -> ir.Expr:
+        assert self.recovery.is_down is not None
+        call = ir.Call(type=BOOL, helper=self.recovery.is_down, arguments=(node,))
+        return at_switches(self.spec.context.constants, call)
 
     def _another_leads(self, has_leader: ir.Expr, nodes: tuple[ir.Expr, ...]) -> ir.Expr:
         """The leader's own timer may fire: a variant may use it to give up on a follower."""

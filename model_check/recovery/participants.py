@@ -39,6 +39,8 @@ class Participants:
     """Whether it also uses other nodes, as a PreVote does that asks all of them in one step."""
     presumed: ir.Expr | None
     """The actor, if only the default says that this node takes part."""
+    observed: tuple[ir.Expr, ...]
+    """Other acting nodes, of which it uses only what `down` reads. The spec may have them down."""
 
     @property
     def named(self) -> tuple[ir.Expr, ...]:
@@ -58,8 +60,10 @@ def participants_of(
     action: ir.Action, recovery: ParsedRecovery, local: frozenset[str]
 ) -> Participants:
     """`local` names the maps whose first key is a node."""
-    users = [each.node for each in accesses_of(action) if each.variable in local]
-    acting = [node for node in users if node is not None]
+    used = [each for each in accesses_of(action) if each.variable in local]
+    acting = [each.node for each in used if each.node is not None]
+    marks = ir.reads(recovery.is_down.body) if recovery.is_down else set()
+    needed = [each.node for each in used if each.variable not in marks]
     entries = (entry for entry in recovery.addressees if entry.action == action.name)
     addressees = tuple(filter(None, (entry.value_in(action) for entry in entries)))
     actor = None
@@ -70,9 +74,16 @@ def participants_of(
     elif not (acting and action.name in recovery.declared.faults):
         nodes = (p.as_name for p in action.parameters if p.type == recovery.nodes)
         actor = next((node for node in nodes if node not in addressees), None)
-        presumed = None if actor in acting else actor
+        presumed = None if actor in needed else actor
     acting += filter(None, [actor])
-    return Participants(actor, tuple(dict.fromkeys(acting)), addressees, None in users, presumed)
+    return Participants(
+        actor=actor,
+        acting=tuple(dict.fromkeys(acting)),
+        addressees=addressees,
+        polls=any(each.node is None for each in used),
+        presumed=presumed,
+        observed=tuple(node for node in acting if node not in (actor, *needed, *addressees)),
+    )
 
 
 def accesses_of(action: ir.Action) -> list[Access]:

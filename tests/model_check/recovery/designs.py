@@ -495,6 +495,35 @@ class CrashesAndVotesOnce(Crashes, variant=True):
         return not self.is_up[n]
 
 
+class DetectsACrash(PrimaryInSet, variant=True):
+    """recovers: a node need not be live for another to see that it is down."""
+
+    recovery_check = Recovery(faults=("crash",), down="not is_up")
+    is_up: Map[Node, bool]
+
+    def init(self, primary: Node) -> None:
+        super().init(primary)
+        self.is_up = {n: True for n in Node}
+
+    @action
+    def crash(self, n: Node) -> None:
+        self.is_up[n] = False
+
+    @action
+    def take_over(self, n: Node, old: Node) -> None:
+        require(old == self.primary and not self.is_up[old])
+        self.primary = n
+
+
+class WaitsForAHandover(DetectsACrash, variant=True):
+    """fewer_faults: a node that is not live must not count as up."""
+
+    @action
+    def take_over(self, n: Node, old: Node) -> None:
+        require(old == self.primary and self.is_up[old])
+        self.primary = n
+
+
 class Status(enum.Enum):
     UP = 0
     DOWN = 1
