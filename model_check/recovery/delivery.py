@@ -271,10 +271,13 @@ class _Action:
         test = statement.condition
         branches = {True: statement.then, False: statement.otherwise}
         for value, branch in branches.items():
+            has_guard = any(isinstance(s, ir.Require) for s in ir.walk_all(branch))
+            if has_guard and self._messages_may_make(statement.condition, not value):
+                self._note_unchecked()  # a lost message may spare the step that guard
             if not (any(map(self._matters, branch)) and self._messages_may_make(test, value)):
                 continue
             # To skip a branch with a guard would remove a prohibition.
-            if branches[not value] or any(isinstance(s, ir.Require) for s in ir.walk_all(branch)):
+            if branches[not value] or has_guard:
                 self._note_unchecked()
             else:
                 test = (all_of if value else either)(test, self._as_known(test))

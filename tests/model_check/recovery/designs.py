@@ -155,6 +155,16 @@ class CountsInTwoBranches(VotesOnce, variant=True):
             self.knows[n] = False
 
 
+class SkipsAGuard(VotesOnce, variant=True):
+    """recovers: lost votes still spare the step a guard, so the verdict names the action."""
+
+    @action
+    def count(self, n: Node) -> None:
+        if not self.has_quorum():
+            require(self.knows[n])
+        self.knows[n] = True
+
+
 class RepeatsItsVote(VotesOnce, variant=True):
     """recovers: the sender remembers its vote."""
 

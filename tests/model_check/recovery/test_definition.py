@@ -75,6 +75,7 @@ def test_an_alarm_names_what_the_user_has_chosen_and_edited():
     [
         ("Votes", []),
         ("CountsInTwoBranches", [("count",)]),
+        ("SkipsAGuard", [("count",)]),
         ("RepeatsItsVote", []),
         ("RepeatsWithoutAName", [("served",), ("repeat",)]),
         ("ForgetsItsVote", [("vote",)]),
