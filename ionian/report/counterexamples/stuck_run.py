@@ -130,9 +130,11 @@ def headline(result: RecoveryResult) -> str:
         return f"a start seems stuck after {steps}, but that is not confirmed: {result.reason}"
     if result.finding is Finding.NEEDS_DECLARATION:
         names = listed([f"`{name}`" for name in alarm.undeclared])
-        verb, does, it = ("are", "do", "they") if alarm.undeclared[1:] else ("is", "does", "it")
-        question = f"{does} {it} hold messages, or {verb} {it} durable?"
-        return f"stuck after {steps} if {names} {verb} emptied: {question}"
+        if alarm.undeclared[1:]:
+            rest = "are emptied: do they hold messages, or are they durable?"
+        else:
+            rest = "is emptied: does it hold messages, or is it durable?"
+        return f"stuck after {steps} if {names} {rest}"
     return f"{stuck} cannot recover {bounds_in_words(result.origin, alarm)}"
 
 
