@@ -30,6 +30,8 @@ class Access:
 class Participants:
     """The nodes of an action, as parameters and their fields."""
 
+    actor: ir.Expr | None
+    """The node that takes the step, if the spec or the default names one."""
     acting: tuple[ir.Expr, ...]
     """Its actor, and the nodes whose variables it uses."""
     addressees: tuple[ir.Expr, ...]
@@ -37,32 +39,51 @@ class Participants:
     """Whether it also uses other nodes, as a PreVote does that asks all of them in one step."""
     presumed: ir.Expr | None
     """The actor, if only the default says that this node takes part."""
+    observed: tuple[ir.Expr, ...]
+    """Other acting nodes, of which it uses only what `down` reads. The spec may have them down."""
 
     @property
     def named(self) -> tuple[ir.Expr, ...]:
         """All nodes that must be live."""
         return tuple(dict.fromkeys((*self.acting, *self.addressees)))
 
+    @property
+    def sending(self) -> tuple[ir.Expr, ...]:
+        """The nodes that may send the step's messages, and remember their earlier ones.
+
+        Beside an actor, the key of a map is no such node: the map may be a table of its peers.
+        """
+        return self.acting if self.actor is None else (self.actor,)
+
 
 def participants_of(
     action: ir.Action, recovery: ParsedRecovery, local: frozenset[str]
 ) -> Participants:
     """`local` names the maps whose first key is a node."""
-    users = [each.node for each in accesses_of(action) if each.variable in local]
-    acting = [node for node in users if node is not None]
+    used = [each for each in accesses_of(action) if each.variable in local]
+    acting = [each.node for each in used if each.node is not None]
+    marks = ir.reads(recovery.is_down.body) if recovery.is_down else set()
+    needed = [each.node for each in used if each.variable not in marks]
     entries = (entry for entry in recovery.addressees if entry.action == action.name)
     addressees = tuple(filter(None, (entry.value_in(action) for entry in entries)))
+    actor = None
     presumed = None
     if declared := recovery.actors.get(action.name):
-        acting += filter(None, [declared.value_in(action)])
+        actor = declared.value_in(action)
     # A fault needs its nodes to be down, so a further node would only make it rarer.
     elif not (acting and action.name in recovery.declared.faults):
         nodes = (p.as_name for p in action.parameters if p.type == recovery.nodes)
-        first = next((node for node in nodes if node not in addressees), None)
-        if first is not None and first not in acting:
-            presumed = first
-            acting.append(first)
-    return Participants(tuple(dict.fromkeys(acting)), addressees, None in users, presumed)
+        actor = next((node for node in nodes if node not in addressees), None)
+        presumed = None if actor in needed else actor
+    acting += filter(None, [actor])
+    return Participants(
+        actor=actor,
+        acting=tuple(dict.fromkeys(acting)),
+        addressees=addressees,
+        polls=any(each.node is None for each in used),
+        presumed=presumed,
+        observed=tuple(node for node in acting if node not in (actor, *needed, *addressees)),
+    )
 
 
 def accesses_of(action: ir.Action) -> list[Access]:

@@ -127,6 +127,12 @@ class VotesOnce(Votes, variant=True):
         super().vote(n)
 
 
+class ForgetsItsVote(VotesOnce):
+    """recovers: an emptied set forbids nothing, so the verdict names the action."""
+
+    recovery_check = Recovery(messages=("votes",))
+
+
 class CountsInABranch(VotesOnce, variant=True):
     """never: an `if` is a guard, too."""
 
@@ -149,6 +155,16 @@ class CountsInTwoBranches(VotesOnce, variant=True):
             self.knows[n] = False
 
 
+class SkipsAGuard(VotesOnce, variant=True):
+    """recovers: lost votes still spare the step a guard, so the verdict names the action."""
+
+    @action
+    def count(self, n: Node) -> None:
+        if not self.has_quorum():
+            require(self.knows[n])
+        self.knows[n] = True
+
+
 class RepeatsItsVote(VotesOnce, variant=True):
     """recovers: the sender remembers its vote."""
 
@@ -157,6 +173,73 @@ class RepeatsItsVote(VotesOnce, variant=True):
         require(m in self.votes)
         require(m.voter == n)
         self.votes |= {m}
+
+
+@record
+class Signal:
+    is_on: bool
+
+
+class RepeatsWithoutAName(PrimaryInSet, variant=True):
+    """recovers: the message names no sender, so the verdict names the action that repeats it."""
+
+    recovery_check = Recovery(remembered=("signals",), max_down=0)
+    dropped_actions = ("serve",)
+    signals: Set[Signal]
+
+    def init(self, primary: Node) -> None:
+        super().init(primary)
+        self.signals = Set()
+
+    @action
+    def signal(self, n: Node) -> None:
+        require(n == self.primary and len(self.signals) == 0)
+        self.signals |= {Signal(True)}
+
+    @action
+    def repeat(self, n: Node, m: Signal) -> None:
+        require(m in self.signals)
+        require(n == self.primary)
+        self.signals |= {m}
+
+    @action
+    def notice(self, n: Node, m: Signal) -> None:
+        require(m in self.signals)
+        self.served |= {n}
+
+
+class Tallies(VotesOnce, variant=True):
+    """never: an entry for the voter in a map does not make it a step of the voter."""
+
+    dropped_actions = ("count",)
+
+    @action
+    def tally(self, m: Vote) -> None:
+        require(m in self.votes)
+        self.knows[m.voter] = True
+
+
+class TalliesInAGuard(Tallies, variant=True):
+    """never: only the actor remembers its own vote."""
+
+    dropped_actions = ("count", "tally")
+
+    @action
+    def tally_for(self, n: Node, peer: Node) -> None:
+        require(n != peer and Vote(peer) in self.votes)
+        self.knows[peer] = True
+
+
+class TakesOnlyItsOwn(Tallies, variant=True):
+    """recovers: the field may name the receiver instead, so the verdict names the action."""
+
+    dropped_actions = ("count", "tally")
+
+    @action
+    def take(self, n: Node, m: Vote) -> None:
+        require(m in self.votes)
+        require(m.voter == n)
+        self.knows[n] = True
 
 
 class OnlyNeedsAQuorum(VotesOnce):
@@ -269,6 +352,23 @@ class UndeclaredVotes(VotesOnce, variant=True):
         super().vote(n)
 
 
+class UndeclaredBesideMemory(Votes, variant=True):
+    """needs_declaration: it recovers with both sets emptied, but not with only the votes."""
+
+    recovery_check = Recovery(nodes=Node, goal="all_know")
+    cast: Set[Vote]
+
+    def init(self) -> None:
+        super().init()
+        self.cast = Set()
+
+    @action
+    def vote(self, n: Node) -> None:
+        if Vote(n) not in self.cast:
+            self.cast |= {Vote(n)}
+            self.votes |= {Vote(n)}
+
+
 class UndeclaredButRepeated(Votes):
     """recovers: with the set kept, and emptied."""
 
@@ -302,6 +402,28 @@ class UndeclaredInbox(Protocol):
 
     def is_heard(self) -> bool:
         return any(len(self.heard[n]) > 0 for n in Node)
+
+
+class UndeclaredOutbox(UndeclaredInbox, variant=True):
+    """needs_declaration: a set for each node, from which the others receive."""
+
+    dropped_actions = ("send", "hear")
+    outbox: Map[Node, Set[News]]
+
+    def init(self) -> None:
+        super().init()
+        self.outbox = {n: Set() for n in Node}
+
+    @action
+    def post(self, n: Node) -> None:
+        require(not self.has_sent)
+        self.has_sent = True
+        self.outbox[n] |= {News(n)}
+
+    @action
+    def fetch(self, n: Node, peer: Node, m: News) -> None:
+        require(m in self.outbox[peer])
+        self.heard[n] |= {m}
 
 
 class UndeclaredWire(Protocol):
@@ -381,6 +503,35 @@ class CrashesAndVotesOnce(Crashes, variant=True):
 
     def has_crashed(self, n: Node) -> bool:
         return not self.is_up[n]
+
+
+class DetectsACrash(PrimaryInSet, variant=True):
+    """recovers: a node need not be live for another to see that it is down."""
+
+    recovery_check = Recovery(faults=("crash",), down="not is_up")
+    is_up: Map[Node, bool]
+
+    def init(self, primary: Node) -> None:
+        super().init(primary)
+        self.is_up = {n: True for n in Node}
+
+    @action
+    def crash(self, n: Node) -> None:
+        self.is_up[n] = False
+
+    @action
+    def take_over(self, n: Node, old: Node) -> None:
+        require(old == self.primary and not self.is_up[old])
+        self.primary = n
+
+
+class WaitsForAHandover(DetectsACrash, variant=True):
+    """fewer_faults: a node that is not live must not count as up."""
+
+    @action
+    def take_over(self, n: Node, old: Node) -> None:
+        require(old == self.primary and self.is_up[old])
+        self.primary = n
 
 
 class Status(enum.Enum):
