@@ -9,7 +9,7 @@ action. Guards and local names before the cut refer to the earlier state: a vari
 changed since then has other symbols in them.
 
 The ordinary state is one in which all values are in bounds, and all assumed lemmas have a value.
-That must be proved at a cut, too. Where the cuts are does not matter for soundness.
+That must be proved at each cut, too. Where the cuts are does not matter for soundness.
 """
 
 import functools
@@ -252,6 +252,7 @@ class CutAction:
         marking = _marking_of(encoding.ir.action(name))
         rewritten = explicit(encoding.ir, marking.action, Sums.ORDERED)
         self._transient = [v for v in encoding.ir.variables if v.name in rewritten.flow.transient]
+        self.cuts = [cut.point for cut in marking.cuts]
         self._paths: list[_PartPath] = []
         self.impossible: list[Path] = []
         """The paths whose conditions Z3 has found contradictory."""

@@ -100,13 +100,19 @@ class PartProver:
         of_states = frozenset((*self._encoding.lemmas, *self._encoding.theorems))
         derivation = _Derivation(lambda c: self._cases_of(obligation.action, c), ask, of_states)
         goal = Claim(END, obligation.lemma)
-        return derivation.proof_of(goal) if derivation.establish(goal) else None
+        # At every cut, even if no query starts there: the axiom may have excluded a whole path.
+        bounds = [Claim(cut, IN_BOUNDS) for cut in self._cut_action(obligation.action).cuts]
+        is_proved = all(map(derivation.establish, (*bounds, goal)))
+        return derivation.proof_of((goal, *bounds)) if is_proved else None
 
-    def _cases_of(self, action: str, claim: Claim) -> list[Case]:
+    def _cut_action(self, action: str) -> CutAction:
         if action not in self._actions:
             self._actions[action] = CutAction(self._encoding, action)
+        return self._actions[action]
+
+    def _cases_of(self, action: str, claim: Claim) -> list[Case]:
         if (action, claim) not in self._cases:
-            self._cases[action, claim] = self._actions[action].cases(claim)
+            self._cases[action, claim] = self._cut_action(action).cases(claim)
         return self._cases[action, claim]
 
     def _usable(self, case: Case, without: frozenset[str]) -> frozenset[str]:
@@ -177,8 +183,6 @@ class _Derivation:
         support: Support | None
         while True:
             without = frozenset(each.lemma for each in self._unproved if each.point == case.start)
-            if IN_BOUNDS in without:
-                return None
             if case.query is UNTOUCHED:
                 support = None if claim.lemma in without else (claim.lemma,)
             else:
@@ -188,12 +192,12 @@ class _Derivation:
 
     def _assumed(self, case: Case, support: Support) -> list[Claim]:
         """The claims that a case relies on. Before the step, the lemmas hold by induction."""
-        names = (IN_BOUNDS, *(name for name in support if name in self._of_states))
+        names = (name for name in support if name in self._of_states)
         return [] if case.start == START else [Claim(case.start, name) for name in names]
 
-    def proof_of(self, goal: Claim) -> InParts:
-        """The claims that a proved one needs. Failed attempts may have proved others."""
-        needed = [goal]
+    def proof_of(self, goals: Sequence[Claim]) -> InParts:
+        """The claims that some proved ones need. Failed attempts may have proved others."""
+        needed = list(goals)
         for claim in needed:
             for case, support in self._supported(claim):
                 needed += [each for each in self._assumed(case, support) if each not in needed]

@@ -50,7 +50,7 @@ def trust_the_cut(monkeypatch):
     monkeypatch.setattr(
         in_parts._Derivation,
         "proof_of",
-        lambda self, goal: replace(honest(self, goal), support=tuple(self._of_states)),
+        lambda self, goals: replace(honest(self, goals), support=tuple(self._of_states)),
     )
 
 
@@ -103,6 +103,23 @@ def test_a_value_at_a_cut_may_be_beyond_its_sort(load_spec, monkeypatch):
     monkeypatch.setattr(cuts.CutAction, "_beyond_bounds", lambda *_: ())
     with pytest.raises(AssertionError, match="CPython refutes"):
         compare(spec, Counter())
+
+
+@pytest.mark.parametrize(
+    ("second", "between"),
+    [
+        ("self.a = all(u != self.x for u in Term)", "super().third(t)"),
+        ("require(all(u != self.x for u in Term))\nself.a = True", ""),
+    ],
+    ids=["until a later cut", "on a path that is otherwise impossible"],
+)
+def test_a_value_beyond_its_sort_is_never_assumed_away(second, between, load_spec):
+    body = f"super().first(t)\n{between}\nsuper().second(t)"
+    text = merged("self.x += 1", f"{second}\nself.x = 0", "not self.a", body=body)
+    spec = load_spec(text.replace(VARIANT, action("third", "self.b = True") + VARIANT)).Merged
+    met = Counter()
+    compare(spec, met)
+    assert met == {"open": 1}
 
 
 @pytest.mark.parametrize(("first", "is_proved"), [("self.x = self.y", True), ("self.x = 0", False)])
