@@ -60,7 +60,10 @@ def weaker_forms_for(proof: type[Protocol]) -> WeakerForms | None:
         return None
     if proof.ir is not reading_of(proof).ir:
         return None  # a program has changed the IR, and a new class would lose that change
-    forms = WeakerForms.of(name)
+    try:
+        forms = WeakerForms.of(name)
+    except SpecError, ImportError:
+        return None  # an edit in place has changed something that only these lemmas use
     if not issubclass(proof, forms.proof.__bases__):
         return None
     # Whatever has made the user restate a lemma may also falsify our weaker form of it.

@@ -1,5 +1,7 @@
 """An edit that falsifies a strong lemma keeps its proof, and so does a proof that names one."""
 
+import inspect
+
 import pytest
 
 from ionian import prove
@@ -81,6 +83,22 @@ def test_a_spec_that_is_edited_in_place_gets_their_hints(monkeypatch):
     monkeypatch.setattr(weaker_lemmas, "is_unedited", lambda _: False)
     proof = with_weaker_lemmas(lambda: shipped_proof("paxos"))
     assert "proposals_are_safe" not in with_supports({"agreement"}, read_hints(proof))
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [("Accept(b, m.value)", "Accept(b)"), ("import Accept,", "import Renamed as Accept,")],
+    ids=["a further field", "another name"],
+)
+def test_an_edit_in_place_need_not_fit_the_weaker_lemmas(old, new, tmp_path, monkeypatch):
+    """The shipped proof of Paxos never names the class `Accept`, so an edit may change it."""
+    text = inspect.getsource(inspect.getmodule(WeakerForms.of("paxos").proof))
+    (tmp_path / "outdated_weaker.py").write_text(text.replace(old, new), encoding="utf-8")
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.setitem(weaker_lemmas.CLASSES, "paxos", "outdated_weaker:WeakerPaxosProof")
+    monkeypatch.setattr(weaker_lemmas, "is_unedited", lambda _: False)
+    proof = shipped_proof("paxos")
+    assert with_weaker_lemmas(lambda: proof) is proof
 
 
 @pytest.mark.parametrize(
