@@ -111,7 +111,10 @@ def _with_weaker_lemmas(load: Load, lost: Collection[str], options: Mapping[str,
 
 def _spare_lemmas(proof: type[Protocol]) -> set[str]:
     """The shipped lemmas that no property and no mapping needs, or that others may replace."""
-    spec, replaceable = proof.ir, replaceable_lemmas(proof)
+    spec = proof.ir
+    replaceable = replaceable_lemmas(proof)
+    if not replaceable:
+        return set()  # the weaker forms do not fit, and then `with_weaker_lemmas` drops nothing
     shipped = {p.name for p in spec.properties if p.topic and is_shipped(p.place.file)}
     goals = {p.name for p in spec.safety_properties} - shipped
     goals |= {mapping.name for mapping in spec.refinements}

@@ -10,7 +10,7 @@ from ionian.model_check.prove.hints.proof_hints import own_hints, read_hints, wi
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import shipped_proof
-from ionian.shipped_proofs import weaker_lemmas
+from ionian.shipped_proofs import inherited, weaker_lemmas
 from ionian.shipped_proofs.inherited import with_inherited
 from ionian.shipped_proofs.weaker_lemmas import WeakerForms, with_weaker_lemmas
 from tests.ionian.checks import lone_proof
@@ -129,6 +129,23 @@ def test_a_variant_that_drops_a_false_strong_lemma_keeps_the_weaker_ones(load_sp
     spec = load_spec(PAXOS + dropped + ANSWERS_AGAIN).Mine
     assert is_proved_by_a_check(spec)
     assert prove(spec).verdict == "proved"
+
+
+def test_prove_ends_if_the_weaker_lemmas_do_not_fit(load_spec, monkeypatch):
+    text = """
+    was_cast_or_proposed: bool
+
+    def init(self) -> None:
+        super().init()
+        self.was_cast_or_proposed = False
+
+class Proof(Mine, PaxosProof):
+    dropped_lemmas = ("promises_report_votes",)
+"""
+    attempts = iter([inherited.prove] * 2)
+    monkeypatch.setattr(inherited, "prove", lambda *args, **named: next(attempts)(*args, **named))
+    result = prove(load_spec(PAXOS + ANSWERS_AGAIN + text).Proof)
+    assert result.proof.false_lemma.trace.violates == "one_promise_per_ballot"
 
 
 @pytest.mark.parametrize(
