@@ -37,7 +37,7 @@ from ionian.model_check.shared.verdicts.same_spec import check_fits_shipped_proo
 from ionian.platforms.progress import announce
 from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
 from ionian.shipped_proofs.of_a_spec import has_lemmas, shipped_original
-from ionian.shipped_proofs.weaker_lemmas import weaker_forms_for, with_weaker_lemmas
+from ionian.shipped_proofs.weaker_lemmas import WeakerForms, weaker_forms_for, with_weaker_lemmas
 from ionian.spec.language import Protocol, SpecError
 from ionian.type_hints import annotations_of
 
@@ -52,15 +52,17 @@ def prove_with_inherited(load: Load, **options: Any) -> Proof:
     selection = options.get("selection", Selection())
     may_weaken = not options.get("without")  # a removed rule is a question about the shipped proof
     dropped = load().dropped_lemmas
-    if may_weaken and dropped and _strong_lemmas(load).intersection(dropped):
+    forms = _weaker_forms(load) if may_weaken and dropped else None
+    if forms and forms.strong.intersection(dropped):
         weaker = _with_weaker_lemmas(load, (), options)
-        if not _may_try_again(weaker) or selection.actions:
+        if not _may_try_again(weaker) or forms.weak.intersection(selection.lemmas):
             return weaker
         plain = _with_shipped_lemmas(load, options)
         return weaker if _may_try_again(plain) else plain
     plain = _with_shipped_lemmas(load, options)
     may_weaken = may_weaken and _may_try_again(plain) and not selection.actions
-    if not may_weaken or not _failed(plain) & _strong_lemmas(load):
+    forms = _weaker_forms(load) if may_weaken else None
+    if not forms or not _failed(plain) & forms.strong:
         return plain
     announce("trying weaker forms of the shipped lemmas")
     weaker = _with_weaker_lemmas(load, unproved(plain), options)
@@ -71,15 +73,15 @@ def prove_with_inherited(load: Load, **options: Any) -> Proof:
     return replace(weaker, seconds=plain.seconds + weaker.seconds)
 
 
-def _strong_lemmas(load: Load) -> frozenset[str]:
-    """The lemmas of a class for which it can get weaker forms."""
+def _weaker_forms(load: Load) -> WeakerForms | None:
+    """Those that a class can get."""
     try:
         forms = weaker_forms_for(whole := with_inherited(load))
         if forms is not None:
             check_provable(provable_part(lambda: whole))
     except SpecError:
-        return frozenset()
-    return forms.strong if forms else frozenset()
+        return None
+    return forms
 
 
 def _may_try_again(proof: Proof) -> bool:

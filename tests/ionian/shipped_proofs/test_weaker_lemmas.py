@@ -159,6 +159,19 @@ def test_a_proof_that_replaces_a_strong_lemma_needs_no_weaker_form(dropped, name
     assert prove(module.Proof).verdict == "proved"
 
 
+@pytest.mark.parametrize(
+    ("selection", "verdict"),
+    [
+        ({"actions": ["phase_2a"]}, "partly_proved"),
+        ({"lemmas": ["no_lower_ballot_disagrees"]}, "not_proved"),
+    ],
+    ids=["action", "weaker lemma"],
+)
+def test_a_part_of_a_proof_that_has_dropped_a_strong_lemma(selection, verdict, load_spec):
+    text = ONE_VALUE.replace("DROPPED", '"proposals_are_safe"').replace("NAME", "one_value")
+    assert prove(load_spec(PAXOS + text).Proof, **selection).verdict == verdict
+
+
 def test_a_check_proves_a_strong_lemma_that_an_added_invariant_needs(load_spec):
     text = """
     @invariant
