@@ -7,7 +7,8 @@ import sys
 import pytest
 import z3
 
-from ionian.model_check.prove.solving.prover import STEPS_PER_SECOND, Limits, Prover
+from ionian.model_check.prove.solving.prover import Limits, Prover
+from ionian.model_check.prove.solving.solver_calls import STEPS_PER_SECOND
 from ionian.proofs import shipped_proof
 
 PAGE_FAULTS = """
