@@ -11,7 +11,7 @@ from ionian.checks import scope_search
 from ionian.cli.main import run
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.prove import for_a_check, saved_hints
-from ionian.model_check.prove.solving import prover
+from ionian.model_check.prove.solving import solver_calls
 from ionian.model_check.prove.solving.prover import Discharge, Prover
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import SHIPPED
@@ -171,7 +171,7 @@ def test_a_variant_of_a_shipped_spec_keeps_or_loses_its_proof(
     members, expected, ionian_check, monkeypatch
 ):
     monkeypatch.setattr(for_a_check, "FULL_TIMEOUT", 0.1)
-    monkeypatch.setattr(prover, "CLOCK_FACTOR", 1000)  # or a busy machine stops such brief queries
+    monkeypatch.setattr(solver_calls, "CLOCK_FACTOR", 1000)  # a busy machine stops brief queries
     status, _, found = ionian_check(PAXOS + members, "--no-walks", name="Variant")
     assert (status, "agreement" in found["lost_proofs"]) == (expected, bool(expected))
     assert ("agreement" in found["proof"]["properties"]) == (not expected)

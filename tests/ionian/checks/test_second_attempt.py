@@ -8,7 +8,7 @@ import z3
 from ionian.cli.main import run
 from ionian.model_check.checking.further_walks import FurtherWalks
 from ionian.model_check.prove import for_a_check
-from ionian.model_check.prove.solving import prover
+from ionian.model_check.prove.solving import solver_calls
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover
 from tests.ionian.checks.proved_locks import ACCEPTS, LOCK, WEAK_LEMMA, WRONG_FOR_THREE
 
@@ -86,7 +86,7 @@ def busy_machine(monkeypatch, tmp_path):
 
     with monkeypatch.context() as busy:
         busy.setattr(Prover, "_ask", starved)
-        busy.setattr(prover, "CLOCK_FACTOR", 1e-9)
+        busy.setattr(solver_calls, "CLOCK_FACTOR", 1e-9)
         yield busy.undo
 
 
@@ -114,7 +114,7 @@ def test_the_clock_does_not_end_the_other_stages(text, status, ionian_check):
 
 @pytest.mark.parametrize(("factor", "seconds", "expected"), [(1e-4, 20, True), (1e3, 0.01, False)])
 def test_z3s_two_limits_are_told_apart(factor, seconds, expected, load_spec, monkeypatch):
-    monkeypatch.setattr(prover, "CLOCK_FACTOR", factor)
+    monkeypatch.setattr(solver_calls, "CLOCK_FACTOR", factor)
     asking = Prover(load_spec(LOCK).Lock, frozenset(), Limits())
     pigeons = [[z3.Bool(f"in_{pigeon}_{hole}") for hole in range(14)] for pigeon in range(15)]
     pairs = [(one, other) for n, one in enumerate(pigeons) for other in pigeons[:n]]
