@@ -84,7 +84,8 @@ def declare_offsets(universe: Universe, sort: SortType) -> None:
 @functools.cache
 def _axioms(sort: z3.SortRef, zero: z3.ExprRef) -> dict[str, z3.BoolRef]:
     i, j, k = z3.Consts("i j k", sort)
-    rest, total = minus(i, k), plus(j, k)
+    rest = minus(i, k)
+    total = plus(j, k)
     of_a_difference = z3.And(
         (rest == zero) == le(i, k),
         le(rest, i),

@@ -35,8 +35,10 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     Query,
 )
 
-START, END = 0, -1
-"""The first and the last point of a step. The cuts are numbered from 1."""
+START = 0
+"""The first point of a step. The cuts are numbered from 1."""
+END = -1
+"""The last point of a step."""
 IN_BOUNDS = "in bounds"
 """In the place of a lemma: no variable holds a value beyond its sort, to be replaced later."""
 
@@ -117,7 +119,8 @@ class _Marking:
 
     def _block(self, body: Block, written: frozenset[str]) -> Block:
         found: list[ir.Statement] = []
-        follows_a_call, latest = False, None
+        follows_a_call = False
+        latest = None
         for call, unit in _units(body):
             is_a_call = call is not None or _has_call(unit[0])
             if follows_a_call and is_a_call and (call is None or call is not latest):
@@ -140,7 +143,8 @@ class _Marking:
         """A loop has no cuts, because its iterations are translated all at once."""
         match statement:
             case ir.If(then=then, otherwise=otherwise) if _has_call(statement):
-                then, otherwise = self._block(then, written), self._block(otherwise, written)
+                then = self._block(then, written)
+                otherwise = self._block(otherwise, written)
                 return replace(statement, then=then, otherwise=otherwise)
             case ir.Perform(procedure=called) if _has_call(statement):
                 marked = replace(called, body=self._block(called.body, written))
@@ -174,7 +178,8 @@ class _PartSteps(Steps):
 
     def __init__(self, encoding: Encoding, cut: _Cut) -> None:
         super().__init__(encoding.formulas)
-        self._state, self._cut = encoding.state, cut
+        self._state = encoding.state
+        self._cut = cut
         self._ended: list[_PartPath] = []
 
     def of_part(self, action: ir.Action, body: Block) -> list[_PartPath]:
@@ -186,13 +191,15 @@ class _PartSteps(Steps):
 
     def _earlier_state(self) -> State:
         """Its symbols have no axioms, which would otherwise become part of all later queries."""
-        universe, signature = self.universe, Signature(self.universe)
+        universe = self.universe
+        signature = Signature(universe)
         earlier = dict(self._state)
         for variable in universe.protocol.variables:
             if variable.name in self._cut.written:
-                name, heights = f"{variable.name}!earlier", map(universe.height, variable.keys)
+                name = f"{variable.name}!earlier"
+                heights = tuple(map(universe.height, variable.keys))
                 earlier[variable.name] = functools.partial(
-                    signature.value, name, variable.value_type, heights=tuple(heights)
+                    signature.value, name, variable.value_type, heights=heights
                 )
         return earlier
 
@@ -248,7 +255,8 @@ class CutAction:
     """The parts of one action."""
 
     def __init__(self, encoding: Encoding, name: str) -> None:
-        self._encoding, self._name = encoding, name
+        self._encoding = encoding
+        self._name = name
         marking = _marking_of(encoding.ir.action(name))
         rewritten = explicit(encoding.ir, marking.action, Sums.ORDERED)
         self._transient = [v for v in encoding.ir.variables if v.name in rewritten.flow.transient]
@@ -277,7 +285,8 @@ class CutAction:
         return [Case(query, point, obligation) for query in self._encoding.queries(obligation)]
 
     def _of_parts(self, claim: Claim) -> list[Case]:
-        encoding, obligation = self._encoding, Obligation(self._name, claim.lemma)
+        encoding = self._encoding
+        obligation = Obligation(self._name, claim.lemma)
         found = []
         with encoding.universe.names_from(self._free):
             for path in (each for each in self._paths if each.end == claim.point):
@@ -290,7 +299,8 @@ class CutAction:
 
     def _beyond_bounds(self, path: Path) -> Iterator[Query]:
         """Any other variable gets only values that fit, or else the step leaves the scope."""
-        encoding, state = self._encoding, path.frame.state
+        encoding = self._encoding
+        state = path.frame.state
         for variable in self._transient:
             if state[variable.name] is not encoding.state[variable.name]:
                 ground = path.ground.copy(goal=True)

@@ -101,7 +101,9 @@ def name_of_point(point: int) -> str:
 
 def wording_of_part(action: str, claim: Claim, case: Case) -> Wording:
     """The same for one query of a step that is cut."""
-    name, start, end = claim.lemma, name_of_point(case.start), name_of_point(claim.point)
+    name = claim.lemma
+    start = name_of_point(case.start)
+    end = name_of_point(claim.point)
     if case.obligation.lemma == DEFINED:
         return Wording(
             f"In {action}, each expression of {name} has a value {end}, by the lemmas below.",

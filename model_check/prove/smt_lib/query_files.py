@@ -102,7 +102,8 @@ class QueryFiles:
 
     def of_all(self, outcomes: Iterable[Discharge]) -> Iterator[QueryFile]:
         """The files of the obligations, and of the paths that their actions exclude."""
-        actions, cut_actions = set[str](), set[str]()
+        actions = set[str]()
+        cut_actions = set[str]()
         for outcome in outcomes:
             action = outcome.obligation.action
             is_new = action not in actions
@@ -142,7 +143,8 @@ class QueryFiles:
 
     def _of_parts(self, outcome: Discharge) -> Iterator[QueryFile]:
         """The files of an obligation whose step was cut, from the end of the step backwards."""
-        obligation, numbers = outcome.obligation, itertools.count()
+        obligation = outcome.obligation
+        numbers = itertools.count()
         cut = self._cut(obligation.action)
         for proved in outcome.parts:
             with self.encoding.names.within((obligation.action, proved.claim)):
@@ -155,7 +157,8 @@ class QueryFiles:
                 )
 
     def _text_of_case(self, action: str, claim: Claim, case: Case, lemmas: Support) -> str:
-        names, query = self.encoding.names, case.query
+        names = self.encoding.names
+        query = case.query
         is_of_one_state = case.obligation.action == IMPLICATION
         owners = [case.obligation] if is_of_one_state else [(action, claim), ("parts", action)]
         table = ChainMap(*map(names.table_of, owners))

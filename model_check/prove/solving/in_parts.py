@@ -53,7 +53,8 @@ class PartProver:
     """The proofs in parts of one prover. The obligations of an action share most claims."""
 
     def __init__(self, prover: Prover) -> None:
-        self._prover, self._encoding = prover, prover.encoding
+        self._prover = prover
+        self._encoding = prover.encoding
         self.hints: Mapping[Obligation, Discharge] = {}
         """Those of the inherited actions."""
         self._actions: dict[str, CutAction] = {}
@@ -70,11 +71,13 @@ class PartProver:
         self, obligation: Obligation, cache: ObligationCache | None, is_fresh: bool
     ) -> InParts | None:
         """The proof of an obligation, if one is found. The cache answers unless `is_fresh`."""
-        action, prover = obligation.action, self._prover
+        action = obligation.action
+        prover = self._prover
 
         def ask(claim: Claim, number: int, without: frozenset[str]) -> Support | None:
             cases = self._cases_of(action, claim)
-            case, usable = cases[number], self._usable(cases[number], without)
+            case = cases[number]
+            usable = self._usable(case, without)
             key = action, claim, number, usable, prover.limits
             if key not in self._answers:
                 found = self._cached(case, usable, cache) if cache and not is_fresh else None
@@ -126,7 +129,8 @@ class PartProver:
     def _solved(
         self, cases: Sequence[Case], number: int, without: frozenset[str]
     ) -> Support | None:
-        case, prover = cases[number], self._prover
+        case = cases[number]
+        prover = self._prover
         is_of_one_state = case.obligation.action == IMPLICATION
         actions = (IMPLICATION,) if is_of_one_state else dict.fromkeys(case.calls)
         asked = (Obligation(action, case.obligation.lemma) for action in actions)
@@ -159,7 +163,9 @@ class _Derivation:
     def __init__(
         self, cases_of: Callable[[Claim], list[Case]], ask: _Ask, of_states: frozenset[str]
     ) -> None:
-        self._cases_of, self._ask, self._of_states = cases_of, ask, of_states
+        self._cases_of = cases_of
+        self._ask = ask
+        self._of_states = of_states
         self._proved: dict[Claim, tuple[Support, ...]] = {}
         self._unproved: set[Claim] = set()
         """The claims that have failed, and those in progress."""

@@ -21,15 +21,21 @@ from ionian.platforms.z3_context import new_context
 if TYPE_CHECKING:
     from ionian.model_check.prove.solving.prover import Limits, Support
 
-STEPS_PER_SECOND, CLOCK_FACTOR = 4_000_000, 10
+STEPS_PER_SECOND = 4_000_000
 """The number of Z3's own steps (`rlimit`) in a second on the idle benchmark machine. Time limits
-are given to Z3 in such steps. So its answers do not depend on the machine's load. The clock ends a
-query only after CLOCK_FACTOR times its seconds. Z3 cannot count the steps of more than 1,073 s, so
-a longer limit is one of the clock alone.
+are given to Z3 in such steps. So its answers do not depend on the machine's load.
 """
 
-_MATCHING, RESTART = 0.15, 0.5
-"""The seconds of the attempts with a hint: by matching alone, and then for each seed."""
+CLOCK_FACTOR = 10
+"""The clock ends a query only after this multiple of its seconds. Z3 cannot count the steps of more
+than 1,073 s, so a longer limit is one of the clock alone.
+"""
+
+_MATCHING = 0.15
+"""The seconds of the first attempt with a hint, by matching alone."""
+
+RESTART = 0.5
+"""The seconds of each further attempt with a hint, which has another seed."""
 
 _USES = "uses "
 """The prefix of the names by which an unsat core refers to lemmas. No function in a query has such
@@ -71,7 +77,8 @@ class SolverCalls:
     def __init__(self, encoding: Encoding, limits: Limits) -> None:
         self.encoding = encoding
         self.limits = limits
-        self._reason, self._spent = "", 0.0
+        self._reason = ""
+        self._spent = 0.0
         self._granted = _Grant(steps=0, seconds=math.inf)
         self._has_met_the_clock = False
         """Whether the clock has ended a query of the present obligation."""
@@ -205,7 +212,8 @@ class SolverCalls:
             seconds_taken = time.monotonic() - began
             steps = solver.statistics().get_key_value("rlimit count")
         except z3.Z3Exception as error:
-            self._reason, self._spent = reason_of_z3(str(error)), seconds
+            self._reason = reason_of_z3(str(error))
+            self._spent = seconds
             return z3.unknown
         check_deadline()
         self._spent = steps / STEPS_PER_SECOND
