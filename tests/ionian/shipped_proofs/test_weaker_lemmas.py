@@ -1,6 +1,7 @@
 """An edit that falsifies a strong lemma keeps its proof, and so does a proof that names one."""
 
 import inspect
+import itertools
 
 import pytest
 
@@ -142,8 +143,14 @@ def test_prove_ends_if_the_weaker_lemmas_do_not_fit(load_spec, monkeypatch):
 class Proof(Mine, PaxosProof):
     dropped_lemmas = ("promises_report_votes",)
 """
-    attempts = iter([inherited.prove] * 2)
-    monkeypatch.setattr(inherited, "prove", lambda *args, **named: next(attempts)(*args, **named))
+    honest = inherited.prove
+    attempts = itertools.count(1)
+
+    def counted(load, **options):
+        assert next(attempts) <= 2, "an attempt is repeated"
+        return honest(load, **options)
+
+    monkeypatch.setattr(inherited, "prove", counted)
     result = prove(load_spec(PAXOS + ANSWERS_AGAIN + text).Proof)
     assert result.proof.false_lemma.trace.violates == "one_promise_per_ballot"
 
