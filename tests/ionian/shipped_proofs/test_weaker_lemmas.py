@@ -134,11 +134,9 @@ def test_a_variant_that_drops_a_false_strong_lemma_keeps_the_weaker_ones(load_sp
 
 def test_prove_ends_if_the_weaker_lemmas_do_not_fit(load_spec, monkeypatch):
     text = """
-    was_cast_or_proposed: bool
-
-    def init(self) -> None:
-        super().init()
-        self.was_cast_or_proposed = False
+    @inline
+    def was_cast_or_proposed(self) -> bool:
+        return True
 
 class Proof(Mine, PaxosProof):
     dropped_lemmas = ("promises_report_votes",)
