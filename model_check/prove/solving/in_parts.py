@@ -53,7 +53,8 @@ class PartProver:
     """The proofs in parts of one prover. The obligations of an action share most claims."""
 
     def __init__(self, prover: Prover) -> None:
-        self._prover, self._encoding = prover, prover.encoding
+        self._prover = prover
+        self._encoding = prover.encoding
         self.hints: Mapping[Obligation, Discharge] = {}
         """Those of the inherited actions."""
         self._actions: dict[str, CutAction] = {}
@@ -70,11 +71,13 @@ class PartProver:
         self, obligation: Obligation, cache: ObligationCache | None, is_fresh: bool
     ) -> InParts | None:
         """The proof of an obligation, if one is found. The cache answers unless `is_fresh`."""
-        action, prover = obligation.action, self._prover
+        action = obligation.action
+        prover = self._prover
 
         def ask(claim: Claim, number: int, without: frozenset[str]) -> Support | None:
             cases = self._cases_of(action, claim)
-            case, usable = cases[number], self._usable(cases[number], without)
+            case = cases[number]
+            usable = self._usable(case, without)
             key = action, claim, number, usable, prover.limits
             if key not in self._answers:
                 found = self._cached(case, usable, cache) if cache and not is_fresh else None
@@ -100,13 +103,19 @@ class PartProver:
         of_states = frozenset((*self._encoding.lemmas, *self._encoding.theorems))
         derivation = _Derivation(lambda c: self._cases_of(obligation.action, c), ask, of_states)
         goal = Claim(END, obligation.lemma)
-        return derivation.proof_of(goal) if derivation.establish(goal) else None
+        # At every cut, even if no query starts there: the axiom may have excluded a whole path.
+        bounds = [Claim(cut, IN_BOUNDS) for cut in self._cut_action(obligation.action).cuts]
+        is_proved = all(map(derivation.establish, (*bounds, goal)))
+        return derivation.proof_of((goal, *bounds)) if is_proved else None
 
-    def _cases_of(self, action: str, claim: Claim) -> list[Case]:
+    def _cut_action(self, action: str) -> CutAction:
         if action not in self._actions:
             self._actions[action] = CutAction(self._encoding, action)
+        return self._actions[action]
+
+    def _cases_of(self, action: str, claim: Claim) -> list[Case]:
         if (action, claim) not in self._cases:
-            self._cases[action, claim] = self._actions[action].cases(claim)
+            self._cases[action, claim] = self._cut_action(action).cases(claim)
         return self._cases[action, claim]
 
     def _usable(self, case: Case, without: frozenset[str]) -> frozenset[str]:
@@ -120,7 +129,8 @@ class PartProver:
     def _solved(
         self, cases: Sequence[Case], number: int, without: frozenset[str]
     ) -> Support | None:
-        case, prover = cases[number], self._prover
+        case = cases[number]
+        prover = self._prover
         is_of_one_state = case.obligation.action == IMPLICATION
         actions = (IMPLICATION,) if is_of_one_state else dict.fromkeys(case.calls)
         asked = (Obligation(action, case.obligation.lemma) for action in actions)
@@ -153,7 +163,9 @@ class _Derivation:
     def __init__(
         self, cases_of: Callable[[Claim], list[Case]], ask: _Ask, of_states: frozenset[str]
     ) -> None:
-        self._cases_of, self._ask, self._of_states = cases_of, ask, of_states
+        self._cases_of = cases_of
+        self._ask = ask
+        self._of_states = of_states
         self._proved: dict[Claim, tuple[Support, ...]] = {}
         self._unproved: set[Claim] = set()
         """The claims that have failed, and those in progress."""
@@ -177,8 +189,6 @@ class _Derivation:
         support: Support | None
         while True:
             without = frozenset(each.lemma for each in self._unproved if each.point == case.start)
-            if IN_BOUNDS in without:
-                return None
             if case.query is UNTOUCHED:
                 support = None if claim.lemma in without else (claim.lemma,)
             else:
@@ -188,12 +198,12 @@ class _Derivation:
 
     def _assumed(self, case: Case, support: Support) -> list[Claim]:
         """The claims that a case relies on. Before the step, the lemmas hold by induction."""
-        names = (IN_BOUNDS, *(name for name in support if name in self._of_states))
+        names = (name for name in support if name in self._of_states)
         return [] if case.start == START else [Claim(case.start, name) for name in names]
 
-    def proof_of(self, goal: Claim) -> InParts:
-        """The claims that a proved one needs. Failed attempts may have proved others."""
-        needed = [goal]
+    def proof_of(self, goals: Sequence[Claim]) -> InParts:
+        """The claims that some proved ones need. Failed attempts may have proved others."""
+        needed = list(goals)
         for claim in needed:
             for case, support in self._supported(claim):
                 needed += [each for each in self._assumed(case, support) if each not in needed]

@@ -1,5 +1,8 @@
 """An edit that falsifies a strong lemma keeps its proof, and so does a proof that names one."""
 
+import inspect
+import itertools
+
 import pytest
 
 from ionian import prove
@@ -9,7 +12,7 @@ from ionian.model_check.prove.hints.proof_hints import own_hints, read_hints, wi
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import shipped_proof
-from ionian.shipped_proofs import weaker_lemmas
+from ionian.shipped_proofs import inherited, weaker_lemmas
 from ionian.shipped_proofs.inherited import with_inherited
 from ionian.shipped_proofs.weaker_lemmas import WeakerForms, with_weaker_lemmas
 from tests.ionian.checks import lone_proof
@@ -91,6 +94,22 @@ def test_a_spec_that_is_edited_in_place_gets_their_hints(monkeypatch):
 
 
 @pytest.mark.parametrize(
+    ("old", "new"),
+    [("Accept(b, m.value)", "Accept(b)"), ("import Accept,", "import Renamed as Accept,")],
+    ids=["a further field", "another name"],
+)
+def test_an_edit_in_place_need_not_fit_the_weaker_lemmas(old, new, tmp_path, monkeypatch):
+    """The shipped proof of Paxos never names the class `Accept`, so an edit may change it."""
+    text = inspect.getsource(inspect.getmodule(WeakerForms.of("paxos").proof))
+    (tmp_path / "outdated_weaker.py").write_text(text.replace(old, new), encoding="utf-8")
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.setitem(weaker_lemmas.CLASSES, "paxos", "outdated_weaker:WeakerPaxosProof")
+    monkeypatch.setattr(weaker_lemmas, "is_unedited", lambda _: False)
+    proof = shipped_proof("paxos")
+    assert with_weaker_lemmas(lambda: proof) is proof
+
+
+@pytest.mark.parametrize(
     "proof", ["", "\nclass Proof(Mine, PaxosProof):\n    pass\n"], ids=["inherited", "proof class"]
 )
 def test_prove_leaves_out_a_false_strong_lemma_and_keeps_the_refinement(proof, load_spec):
@@ -120,6 +139,27 @@ def test_a_variant_that_drops_a_false_strong_lemma_keeps_the_weaker_ones(load_sp
     assert prove(spec).verdict == "proved"
 
 
+def test_prove_ends_if_the_weaker_lemmas_do_not_fit(load_spec, monkeypatch):
+    text = """
+    @inline
+    def was_cast_or_proposed(self) -> bool:
+        return True
+
+class Proof(Mine, PaxosProof):
+    dropped_lemmas = ("promises_report_votes",)
+"""
+    honest = inherited.prove
+    attempts = itertools.count(1)
+
+    def counted(load, **options):
+        assert next(attempts) <= 2, "an attempt is repeated"
+        return honest(load, **options)
+
+    monkeypatch.setattr(inherited, "prove", counted)
+    result = prove(load_spec(PAXOS + ANSWERS_AGAIN + text).Proof)
+    assert result.proof.false_lemma.trace.violates == "one_promise_per_ballot"
+
+
 @pytest.mark.parametrize(
     ("dropped", "name"),
     [("", "proposals_are_safe"), ('"proposals_are_safe"', "one_value")],
@@ -129,6 +169,19 @@ def test_a_proof_that_replaces_a_strong_lemma_needs_no_weaker_form(dropped, name
     module = load_spec(PAXOS + ONE_VALUE.replace("DROPPED", dropped).replace("NAME", name))
     assert is_proved_by_a_check(module.Mine)
     assert prove(module.Proof).verdict == "proved"
+
+
+@pytest.mark.parametrize(
+    ("selection", "verdict"),
+    [
+        ({"actions": ["phase_2a"]}, "partly_proved"),
+        ({"lemmas": ["no_lower_ballot_disagrees"]}, "not_proved"),
+    ],
+    ids=["action", "weaker lemma"],
+)
+def test_a_part_of_a_proof_that_has_dropped_a_strong_lemma(selection, verdict, load_spec):
+    text = ONE_VALUE.replace("DROPPED", '"proposals_are_safe"').replace("NAME", "one_value")
+    assert prove(load_spec(PAXOS + text).Proof, **selection).verdict == verdict
 
 
 def test_a_check_proves_a_strong_lemma_that_an_added_invariant_needs(load_spec):
