@@ -39,8 +39,10 @@ from ionian.platforms.resources import SOLVER_BYTES
 from ionian.spec.language import IonianError, Protocol
 
 _POLL_SECONDS = 0.1
-_OFTEN, _SELDOM = 0.25, 1.0
-"""The seconds between two measurements of the memory, near the limit and far below it."""
+_OFTEN = 0.25
+"""The seconds between two measurements of the memory, near the limit."""
+_SELDOM = 1.0
+"""The same far below the limit."""
 _SHARE_OF_MEMORY = 0.5
 """Of the limit, for all jobs together. A search may double its tables between two measurements."""
 
@@ -267,7 +269,8 @@ class Jobs:
         if time.monotonic() < self._measure_at or len(self._processes) + bool(self._cores_here) < 2:
             return
         children = [child.pid for child in psutil.Process().children(recursive=True)]
-        bound, limit = memory.at_most_held_with(children), _SHARE_OF_MEMORY * self._max_memory
+        bound = memory.at_most_held_with(children)
+        limit = _SHARE_OF_MEMORY * self._max_memory
         self._measure_at = time.monotonic() + (_OFTEN if 4 * bound > limit else _SELDOM)
         if bound > limit and memory.held_with(children) > limit:
             self._stop_all_but(self._awaited)

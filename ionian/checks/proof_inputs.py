@@ -55,7 +55,8 @@ def digest_of_inputs(spec: type[Protocol], proof: type[Protocol]) -> str | None:
 
 
 def _values_of(spec: type[Protocol]) -> tuple[object, ...]:
-    whole, reading = spec.ir, reading_of(spec)
+    whole = spec.ir
+    reading = reading_of(spec)
     return (
         whole,
         whole.counting_facts,

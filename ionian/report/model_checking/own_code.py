@@ -21,7 +21,8 @@ def own_code_in_run(run: Trace, faulty_step: int, variables: Collection[str]) ->
     """
     protocol = run.origin.protocol
     assert protocol is not None
-    spec, own = protocol.ir, own_functions(type(protocol))
+    spec = protocol.ir
+    own = own_functions(type(protocol))
     steps = [spec.init, *(spec.action(step.action) for step, _ in run.steps[:faulty_step])]
     for number, action in reversed([*enumerate(steps)]):
         if places := _places(action, own, variables):
@@ -35,7 +36,8 @@ def own_code_in_run(run: Trace, faulty_step: int, variables: Collection[str]) ->
 def own_code_in_obligation(proof: type[Protocol], label: str) -> str:
     """The line for an obligation such as `timeout/election_safety`. Empty if it has none."""
     action, _, lemma = label.partition("/")
-    spec, own = proof.ir, own_functions(proof)
+    spec = proof.ir
+    own = own_functions(proof)
     steps = [each for each in (spec.init, *spec.actions) if each.name == action]
     claims = [each for each in spec.properties if each.name == lemma]
     both: list[ir.Action | ir.Property] = [*steps, *claims]
@@ -52,7 +54,8 @@ def _places(
     first: list[str] = []
     others: list[str] = []
     for function in (each for each in own if has_part_of(definition, [each])):
-        file, tree = function.source.file, function.tree
+        file = function.source.file
+        tree = function.tree
         span = range(tree.lineno, (tree.end_lineno or tree.lineno) + 1)
         lines = [place.line for place in writing if place.file == file and place.line in span]
         text = f"{tree.name} ({shown_place(file, min(lines, default=tree.lineno))})"

@@ -83,7 +83,9 @@ def test_no_process_outlives_the_command(name, no_fork, tmp_path):
 
 
 def test_threads_wait_until_the_grant_is_raised():
-    grant, begun, release = [1], [], threading.Event()
+    grant = [1]
+    begun = []
+    release = threading.Event()
 
     def task(number):
         begun.append(number)
@@ -106,7 +108,9 @@ def test_threads_wait_until_the_grant_is_raised():
 @pytest.mark.slow
 @pytest.mark.needs("fork")
 def test_workers_follow_the_grant():
-    grant, workers, busy = [1], [], {1: set(), 3: set()}
+    grant = [1]
+    workers = []
+    busy = {1: set(), 3: set()}
 
     def new_worker():
         workers.append(Worker(lambda: abs, lambda *_: None))

@@ -85,7 +85,8 @@ def without_costs(values):
 @pytest.fixture
 def done_here(monkeypatch):
     """The jobs that this process does, with whether each is repeated, and has no process beside."""
-    done, do_here = [], jobs.Jobs._do_here
+    done = []
+    do_here = jobs.Jobs._do_here
 
     def noting(self, job):
         done.append((job.needs_to_be_alone, not multiprocessing.active_children()))
@@ -165,16 +166,15 @@ def test_a_spawned_process_refuses_a_spec_that_was_edited_meanwhile(tmp_path):
 
 @pytest.mark.parametrize("name", ["raft", "multi-paxos", "deployed-raft"])
 def test_a_run_arrives_as_it_was(name):
-    protocol, chance = find_protocol(name)(), random.Random(shifted(0))
+    protocol = find_protocol(name)()
+    chance = random.Random(shifted(0))
     state = initial = protocol.initial_states()[0]
     steps = []
     for _ in range(20):
         steps.append(chance.choice(list(protocol.successors(state))))
         state = steps[-1][1]
-    trace, pickling = (
-        Trace(Origin.of(protocol), initial, tuple(steps)),
-        SpecPickling(type(protocol)),
-    )
+    trace = Trace(Origin.of(protocol), initial, tuple(steps))
+    pickling = SpecPickling(type(protocol))
     arrived = pickling.loads(pickling.dumps(trace))
     assert (arrived, repr(arrived.states)) == (trace, repr(trace.states))
     assert [*arrived.origin.protocol.successors(arrived.states[-1])] == [
@@ -198,7 +198,8 @@ def test_a_spec_without_a_file(no_fork, load_spec, done_here, monkeypatch):
 
 def in_scope(nodes, change, monkeypatch):
     """Change the result of a scope. The function learns whether it runs in the command."""
-    search, command = scope_search.check, os.getpid()
+    search = scope_search.check
+    command = os.getpid()
 
     def changed(protocol, **settings):
         result = search(protocol, **settings)
@@ -243,7 +244,8 @@ def test_jobs_that_exceed_the_memory_together_take_turns(checked, monkeypatch):
 
 @pytest.mark.parametrize("workers", [2, 3, 8])
 def test_the_jobs_never_have_more_cores_than_workers(workers, checked, monkeypatch):
-    granted, share = [], jobs.Jobs._share_cores
+    granted = []
+    share = jobs.Jobs._share_cores
 
     def counting(self):
         share(self)

@@ -20,7 +20,8 @@ HARD = "enter/exclusive"
 @pytest.fixture
 def needing(monkeypatch, tmp_path):
     """Let one obligation need some seconds. Returns a function for the efforts that it has got."""
-    work_on, log = Prover.work_on, tmp_path / "efforts"
+    work_on = Prover.work_on
+    log = tmp_path / "efforts"
     log.touch()
     monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
 
@@ -91,7 +92,8 @@ def busy_machine(monkeypatch, tmp_path):
 
 
 def test_the_clock_is_a_stop_and_is_not_cached(busy_machine, load_spec, tmp_path, capsys):
-    file, result = load_spec(LOCK).__file__, tmp_path / "result.json"
+    file = load_spec(LOCK).__file__
+    result = tmp_path / "result.json"
     command = ["check", file, "--engine", "interpreter", "--json", str(result)]
     assert run(command) == 3
     report = " ".join(capsys.readouterr().out.split())
