@@ -11,6 +11,7 @@ from ionian.checks.recovery import outcome_of_recovery
 from ionian.checks.stages import Cause, Failed, Open, Outcome, Passed, Stage, Waived
 from ionian.model_check.checking.default_check import DefaultCheckResult
 from ionian.model_check.checking.small_defaults import limits_of_default_scope
+from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.verdicts.no_effect import misspelled_settings
 from ionian.model_check.shared.words.caveats import Caveat, obstacle
 from ionian.model_check.shared.words.wording import counted, listed
@@ -101,7 +102,8 @@ def _of_switches(found: Findings) -> Outcome:
         return Failed(Cause.VIOLATION)
     # A longer attempt may have finished the proof after these searches.
     unproved = set(found.unproved_switches)
-    unfinished = [each.origin.scope for each in found.switched if not each]
+    lacking = [each for each in found.switched if not each]
+    unfinished = [each.origin.scope for each in lacking if not _is_switched_off(found, each)]
     uncovered = [each for each in unfinished if not found.is_proved or unproved & each.sizes.keys()]
     if uncovered:
         return _too_large(found, len(uncovered))
@@ -109,7 +111,15 @@ def _of_switches(found: Findings) -> Outcome:
         return Open(Cause.TOO_LARGE_BUT_PROVED)
     if unproved and not found.switch_plan.is_complete:
         return Open(Cause.MANY_SWITCHES)
-    return Passed()
+    return Open(Cause.NOTHING_CHECKED_IN_FURTHER_SCOPE) if lacking else Passed()
+
+
+def _is_switched_off(found: Findings, result: Result) -> bool:
+    """Whether a search has no step or no property, and lacks a switch that is on by default."""
+    if result.stopped or (result.checked and result.generated_states):
+        return False
+    turned_off = found.searches[0].origin.scope.sizes.keys() - result.origin.scope.sizes.keys()
+    return any(name in turned_off for name, _ in found.request.spec.ir.switches)
 
 
 def _of_walks(found: Findings) -> Outcome:

@@ -175,9 +175,9 @@ TABLE = (
     _holds(Stage.PROOF, Cause.ADDED_PROPERTY, "an invariant that you have added is unproved"),
     _holds(_SEARCHES, Cause.TOO_LARGE_BUT_PROVED, "a scope does not finish, but is proved"),
     _holds(
-        Stage.SCOPES,
+        _SEARCHES,
         Cause.NOTHING_CHECKED_IN_FURTHER_SCOPE,
-        "a further scope has no step or no property",
+        "a further scope has no step or property",
     ),
     _holds(Stage.SWITCHES, Cause.MANY_SWITCHES, "there are too many to try all combinations"),
     _holds(Stage.WALKS, Cause.CANNOT_WALK, "they are impossible in some scope"),

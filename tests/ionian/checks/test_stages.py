@@ -326,3 +326,16 @@ def test_a_named_property_is_not_switched_off(ionian_check):
     part = member("invariant", "of_the_part", "not self.a or len(self.inside) < 2")
     text = unsafe_if("False", "a", ", a=1") + part
     assert ionian_check(text, "--property", "of_the_part", "--no-walks")[0] == 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("guard", "default", "verdict"),
+    [("self.a", ", a=1", "holds"), ("not self.a", "", "inconclusive")],
+)
+def test_only_a_setting_that_turns_a_switch_off_may_have_no_step(guard, default, verdict, checked):
+    text = unsafe_if("False", "a", default).replace("require(", f"require({guard}); require(")
+    text = text.replace("self.waiting |=", f"require({guard}); self.waiting |=")
+    found = checked(text, {"deadlock": False}, walks=False)
+    (other,) = found.switched
+    assert (found.verdict, other.objection.startswith("no step")) == (verdict, True)
