@@ -339,3 +339,12 @@ def test_only_a_setting_that_turns_a_switch_off_may_have_no_step(guard, default,
     found = checked(text, {"deadlock": False}, walks=False)
     (other,) = found.switched
     assert (found.verdict, other.objection.startswith("no step")) == (verdict, True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("setting", "verdict"), [("weakly_fair", "holds"), ("weak_fair", "inconclusive")]
+)
+def test_an_attribute_that_a_setting_reads_is_not_misspelled(setting, verdict, checked):
+    lines = f'    fair_steps = ("enter",)\n    {setting} = (*fair_steps, "leave")\n'
+    assert checked(UNPROVED + lines, strict=True).verdict == verdict
