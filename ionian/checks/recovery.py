@@ -29,7 +29,7 @@ def planned_starts(request: CheckRequest) -> list[Protocol]:
 def check_starts(
     starts: Sequence[Protocol], max_time: float | None, max_memory: int | None, tell: Tell
 ) -> list[RecoveryResult]:
-    """The result for each scope of starts, up to one that is stuck or has met a limit."""
+    """The result for each scope of starts, up to one that has an alarm or has met a limit."""
     from ionian.model_check.recovery.check import check_recovery  # noqa: PLC0415  # it loads LLVM
 
     tell(Status(CHECKING))
@@ -38,7 +38,7 @@ def check_starts(
         results.append(result := check_recovery(protocol, max_time=max_time, max_memory=max_memory))
         if result.is_stopped and result.reason == "interrupted":
             raise KeyboardInterrupt  # it ends the check, even if this job runs before its turn
-        if result.is_stopped or result.is_stuck:
+        if result.is_stopped or result.alarm is not None:
             break
     return results
 
@@ -77,7 +77,8 @@ def _other_engines(request: CheckRequest) -> list[str]:
 
 def outcome_of_recovery(request: CheckRequest, results: Sequence[RecoveryResult]) -> Outcome:
     """The outcome of the stage, from the result for each scope of starts."""
-    if stuck := next((each for each in results if each.is_stuck), None):
+    with_a_run_first = sorted(results, key=lambda each: each.alarm is None)
+    if stuck := next((each for each in with_a_run_first if each.is_stuck), None):
         if stuck.finding is Finding.NEVER:
             return Failed(stuck.finding)
         # The report of an alarm has its own words.

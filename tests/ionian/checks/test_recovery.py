@@ -1,6 +1,7 @@
 """When a check asks whether the cluster can recover, and what its report and status then are."""
 
 import json
+from dataclasses import replace
 from functools import partial
 
 import pytest
@@ -10,7 +11,7 @@ from ionian.cli.main import run
 from ionian.explorer.site import Site
 from ionian.explorer.uploads import Upload
 from ionian.model_check.recovery import alarms, check
-from ionian.model_check.recovery.result import Undecided
+from ionian.model_check.recovery.result import Finding, Undecided
 from ionian.model_check.recovery.stuck_starts import StartSearch
 from ionian.model_check.shared.loading.specs import find_protocol
 from tests.ionian.explorer.site_in_process import text_of
@@ -213,6 +214,18 @@ def test_a_stuck_start_that_is_not_confirmed_gives_status_3(command, monkeypatch
     status, text = command("check specs.py:Stuck --no-proof")
     assert status == 3
     assert "a start seems stuck" in text.partition("INCONCLUSIVE")[2]
+
+
+def test_a_stuck_start_without_a_run_hides_no_run_of_a_later_scope(command, monkeypatch):
+    original = check.check_recovery
+
+    def unconfirmed_at_first(protocol, **options):
+        found = original(protocol, **options)
+        return found if found.is_stuck else replace(found, finding=Finding.UNCONFIRMED, reason="?")
+
+    monkeypatch.setattr(check, "check_recovery", unconfirmed_at_first)
+    status, text = command("check specs.py:StuckIfThrifty --no-proof")
+    assert (status, "can never recover" in text) == (1, True)
 
 
 def test_the_status_stays_if_the_effort_runs_out(command, monkeypatch):
