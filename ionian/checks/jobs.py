@@ -105,8 +105,12 @@ class Jobs:
                 self._stop(process)
 
     def do_likely_failures(self) -> None:
-        """If no other process does these jobs, do them before their turn."""
-        if self._works_ahead and self._room < 2:
+        """If no other process does these jobs, do them before their turn.
+
+        They leave their code in this process. Under a tight limit, the scopes need that memory.
+        """
+        is_tight = self._max_memory < 2 * SOLVER_BYTES
+        if self._works_ahead and self._room < 2 and not is_tight:
             for job in [each for each in self._waiting if each.is_likely_to_fail]:
                 self.finish(job)
 

@@ -242,6 +242,12 @@ def test_jobs_that_exceed_the_memory_together_take_turns(checked, monkeypatch):
     assert checked(PASSING, f"--workers 4 --max-memory {limit // 10**6}MB")[:3] == alone
 
 
+def test_under_a_tight_limit_of_memory_the_scopes_come_first(checked, monkeypatch):
+    monkeypatch.setattr(jobs, "SOLVER_BYTES", 10**11)
+    status, _, _, errors = checked(stuck(WRONG_FOR_THREE) + LISTED, "--workers 2")
+    assert (status, "provisional" in errors) == (1, False)
+
+
 @pytest.mark.parametrize("workers", [2, 3, 8])
 def test_the_jobs_never_have_more_cores_than_workers(workers, checked, monkeypatch):
     granted = []
