@@ -20,10 +20,11 @@ from ionian.checks.jobs import Job, Jobs
 from ionian.checks.required_proofs import proved_parents, required_of
 from ionian.language.unedited import is_unedited
 from ionian.model_check.checking.proof_outcome import ProofOutcome
-from ionian.model_check.explore.common.contract import Options, end_after
+from ionian.model_check.explore.common.contract import Options, Stopped, end_after
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import shipped_name, spec_reference
 from ionian.platforms import cache
+from ionian.platforms.reasons import BY_THE_CLOCK
 from ionian.platforms.resources import SOLVER_BYTES, default_workers
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.shipped_proofs.of_a_spec import has_lemmas, has_proof, proof_in_file
@@ -245,7 +246,10 @@ class Attempt:
             added = (name for name in found.unproved if name not in expected)
             if asked := asked_of(parent, tuple(added)):
                 work = replace(self._work, spec=parent, asked=asked, without=(), left_open="")
-                expected.update(Attempt(work, self._jobs).finish().properties)
+                of_parent = Attempt(work, self._jobs).finish()
+                if of_parent.is_stopped:  # so it is unknown whether these were proved before
+                    raise Stopped(BY_THE_CLOCK)
+                expected.update(of_parent.properties)
         return tuple(name for name in found.unproved if name in expected)
 
     def if_known(self) -> ProofOutcome | None:

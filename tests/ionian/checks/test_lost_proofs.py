@@ -9,6 +9,7 @@ import pytest
 from ionian import check
 from ionian.checks import scope_search
 from ionian.cli.main import run
+from ionian.model_check.checking.proof_outcome import ProofOutcome
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.prove import for_a_check, saved_hints
 from ionian.model_check.prove.solving import solver_calls
@@ -124,7 +125,9 @@ def test_a_step_that_the_prover_refuses_loses_the_proof(line, expected, ionian_c
     assert found["walked_scopes"]
 
 
-def test_an_invariant_that_the_parent_has_added_and_proved_must_stay_proved(ionian_check):
+def test_an_invariant_that_the_parent_has_added_and_proved_must_stay_proved(
+    ionian_check, monkeypatch
+):
     parent = VARIANT + MARKED + "\n    @invariant\n    def no_marks(self) -> bool:\n"
     parent += "        return all(n not in self.marked for n in Node)\n"
     child = """
@@ -143,6 +146,14 @@ class Child(Variant, variant=True):
     assert ionian_check(LOCK + parent, name="Variant")[2]["proof"]["unproved"] == []
     status, _, found = ionian_check(LOCK + parent + child, name="Child")
     assert (status, found["lost_proofs"]) == (3, ["no_marks"])
+
+    def stopped_for_the_parent(spec, *others, honest=for_a_check.prove_briefly):
+        stopped = ProofOutcome(unproved=("no_marks",), open="wait/no_marks", is_stopped=True)
+        return stopped if spec.__name__ == "Variant" else honest(spec, *others)
+
+    monkeypatch.setattr(for_a_check, "prove_briefly", stopped_for_the_parent)
+    status, _, found = ionian_check(LOCK + parent + child, name="Child")
+    assert (status, found["stopped"]) == (3, "Z3's limit by the clock")
 
 
 def test_a_variant_needs_the_proof_that_its_parent_has_in_another_class(ionian_check):
