@@ -33,12 +33,8 @@ def test_a_limit_that_a_refactor_has_removed_is_skipped():
 
 def test_the_limits_of_the_implementations_are_all_made_small():
     assert limits_of("ionian.impl.raft") == ["_MAX_PAGE_ENTRIES", "MAX_BATCH_ENTRIES"]
-    # _MAX_COMMITTED and _PAGE_SLOTS are equal to the first.
-    assert limits_of("ionian.impl.multi_paxos") == [
-        "_MAX_CAUGHT_UP",
-        "_LARGE_BYTES",
-        "_BYTES_PER_TIMEOUT",
-    ]
+    # _MAX_COMMITTED and _PAGE_SLOTS are equal to the second.
+    assert limits_of("ionian.impl.multi_paxos") == ["_MAX_BATCHES", "_MAX_CAUGHT_UP"]
     assert not any(fixed_numbers(runs.cluster.package()) for runs in IMPLEMENTATIONS.values())
 
 
