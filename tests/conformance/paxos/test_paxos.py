@@ -136,7 +136,11 @@ SLOW_UNDER_LOAD = {
     # With a slow disk, more than two commands are chosen in each sync, so the lag keeps growing.
     small_batches_are_applied: ("backlog-time",),
 }
-WAIVED_WITHOUT_LOAD = {a_candidate_asks_at_every_tick: ("random-timeouts",)}
+WAIVED_WITHOUT_LOAD = {
+    a_candidate_asks_at_every_tick: ("random-timeouts",),
+    # A script ends before a node has applied its 12,288 commands in pairs.
+    small_batches_are_applied: ("bounded-calls",),
+}
 
 
 def tolerating(change, runs):
