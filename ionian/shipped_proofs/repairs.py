@@ -26,7 +26,8 @@ def inherited_by(reference: str, candidates: type[Protocol] | None = None) -> In
     written = find_proof(split_base(reference)[0])
     if shipped_name(written):
         return None  # the file of a shipped spec, without its proof
-    joined, proof = with_all_lemmas(written), with_all_lemmas(find_proof(reference))
+    joined = with_all_lemmas(written)
+    proof = with_all_lemmas(find_proof(reference))
     if not extends_shipped_proof(joined) or not issubclass(joined, written):
         return None
     bases = (each for each in proof.__mro__ if issubclass(each, Protocol))

@@ -42,7 +42,8 @@ class Lemma:
     def method(self) -> str:
         """The method, indented for the body of a class."""
         names = ", ".join(f'"{name}"' for name in self.uses) + "," * (len(self.uses) == 1)
-        topic, uses = self.topic and f'"{self.topic}"', names and f"uses=({names})"
+        topic = self.topic and f'"{self.topic}"'
+        uses = names and f"uses=({names})"
         arguments = ", ".join(filter(None, [topic, uses]))
         mark = statement(f"@lemma({arguments})" if arguments else "@lemma", depth=1)
         returned = statement(f"return {self.text}", depth=2)

@@ -126,7 +126,10 @@ class _Work:
         caching: Caching,
         show: Callable[[str], None],
     ) -> None:
-        self._spec, self._limits, self._caching, self._show = spec, limits, caching, show
+        self._spec = spec
+        self._limits = limits
+        self._caching = caching
+        self._show = show
         self._base = Patch(inherited)
         self._search: Search | None = None
         self._settled: dict[Obligation, set[str]] = {}
@@ -135,7 +138,8 @@ class _Work:
 
     def run(self) -> Repair:
         """Choose lemmas until the prover accepts them."""
-        search, tried = self._begin(), list[str]()
+        search = self._begin()
+        tried = list[str]()
         brief = replace(self._limits, timeout=min(TIMEOUT, self._limits.timeout))
         while len(tried) < MAX_CHOICES and not (choice := search.run()).stuck:
             if (patch := self._patch(choice)).body in tried:
@@ -187,14 +191,16 @@ class _Work:
             if len((other := self._searching(recording)).open) < len(plain.open):
                 self._base = recording
                 return other
-            self._search, self._settled = plain, settled
+            self._search = plain
+            self._settled = settled
         return plain
 
     def _searching(self, base: Patch, sizes: dict[str, int] | None = None) -> Search:
         inherited = base.inherited
         proof = provable_part(base.load if base.recording else lambda: inherited.proof)
         if sizes is None:
-            hints, parent = read_hints(proof), inherited.parent
+            hints = read_hints(proof)
+            parent = inherited.parent
             self._settled = settled_obligations(proof, parent, hints, self._caching, self._show)
         cluster = proof(Scope(**(sizes or _first_sizes(proof))))
         self._search = Search(inherited, cluster, self._settled, self._show)
@@ -205,9 +211,11 @@ class _Work:
 
     def _attempt(self, patch: Patch, limits: Limits) -> _Attempt:
         """The ordinary proof of a text, up to its first open obligation."""
-        began, whole = time.perf_counter(), patch.load()
+        began = time.perf_counter()
+        whole = patch.load()
         check_same_spec(self._spec.ir, whole.ir)
-        proof, unproved = provable_part(lambda: whole), frozenset(_unproved(patch))
+        proof = provable_part(lambda: whole)
+        unproved = frozenset(_unproved(patch))
         check_provable(proof)
         refuse_untranslatable(proof)
         task = task_for(lambda: proof, (), limits.memory, self._caching)
@@ -227,10 +235,8 @@ class _Work:
                 return attempt
         stated = (p.name for p in proof.ir.safety_properties if not p.topic)
         selection = Selection(tuple(n for n in stated if n not in unproved) if unproved else ())
-        outcomes, seconds = (
-            tuple(map(attempt.done.__getitem__, wanted)),
-            time.perf_counter() - began,
-        )
+        outcomes = tuple(attempt.done[each] for each in wanted)
+        seconds = time.perf_counter() - began
         attempt.proof = Proof(proof, outcomes, selection, frozenset(), limits, seconds)
         return attempt
 
@@ -262,7 +268,8 @@ def _unproved(patch: Patch) -> tuple[str, ...]:
 
 def _first_sizes(proof: type[Protocol]) -> dict[str, int]:
     """Three nodes, with all switches on. Only the default scope tells kinds of quorum apart."""
-    sizes, voters = sizes_of_clusters(proof)[0], ir.sorts_with_quorums(proof.ir)
+    sizes = sizes_of_clusters(proof)[0]
+    voters = ir.sorts_with_quorums(proof.ir)
     for name, sort in proof.sort_names().items():
         if sort.ordered or sort.name in voters:
             sizes[name] = max(sizes[name], _ELEMENTS - sort.cls.beyond)

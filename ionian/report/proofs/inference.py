@@ -52,7 +52,8 @@ def print_inference(out: Console, found: Inference, stats: bool = False) -> None
 def print_violation(out: Console, spec: type[Protocol], found: CrossCheck) -> None:
     """Print the run that CPython has found."""
     assert found.refutation is not None
-    run, part = found.refutation, provable_part(lambda: spec)
+    run = found.refutation
+    part = provable_part(lambda: spec)
     print_refutation(out, run)
     sizes = in_words(part, run.trace.origin.scope.sizes)
     print_verdict(out, "violated", refuted(run, "no lemma can prove it", sizes))

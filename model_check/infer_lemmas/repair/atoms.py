@@ -86,7 +86,8 @@ class Vocabulary:
         entries = [each for each in entries if all(each.expr != own.expr for own in self.own)]
         self.new = [term for term in entries if ir.reads(term.expr).intersection(new)]
         """The entries of new variables, with their parts."""
-        self._helpers, self.near = _helpers(spec), entries
+        self._helpers = _helpers(spec)
+        self.near = entries
         values = [term for term in self._calls() if term.expr.type != BOOL]
         self.near = [*entries, *values, *self._at_positions()]
 

@@ -79,7 +79,8 @@ def has_loop(expr: ir.Expr) -> bool:
 def for_all(binders: Sequence[ir.Binder], premises: Iterable[ir.Expr], body: ir.Expr) -> ir.Expr:
     """`all(body for ... if ...)`. Each premise comes as early as their order allows."""
     premises = [each for each in dict.fromkeys(premises) if each != TRUE]
-    loops, place = needed(binders, body, *premises), 0
+    loops = needed(binders, body, *premises)
+    place = 0
     if not loops:
         return joined("or", [*map(negated, premises), body])
     for premise in premises:
@@ -109,7 +110,8 @@ def conjunction(claims: Iterable[ir.Expr]) -> ir.Expr:
 
 def needed(binders: Sequence[ir.Binder], *within: ir.Expr) -> list[ir.Binder]:
     """The loops that matter. One over a set does even if it is unread, as the set may be empty."""
-    kept, names = list[ir.Binder](), free(*within)
+    kept = list[ir.Binder]()
+    names = free(*within)
     for each in reversed(binders):
         if each.name in names or each.filters or isinstance(each.domain, ir.SetDomain):
             kept.insert(0, each)

@@ -33,7 +33,10 @@ class Guesser:
     def __init__(
         self, spec: ir.ProtocolIR, parent: ir.ProtocolIR, new: Collection[str], lemmas: list[Claim]
     ) -> None:
-        self.spec, self.new, self._parent, self._lemmas = spec, set(new), parent, lemmas
+        self.spec = spec
+        self.new = set(new)
+        self._parent = parent
+        self._lemmas = lemmas
         self.writes = {action.name: writes_of(action) for action in spec.actions}
         added = (each for variable in new for each in subjects_of(spec.variable(variable)))
         self.subjects = [each for subject in added for each in self._widened(subject)]
@@ -59,7 +62,8 @@ class Guesser:
         """Claims about a subject, and the members of one of these sets that concern it."""
         others = [each for each in self._of_sets if each.variable in variables]
         for subject, other in itertools.product(self.subjects, others):
-            words, partner = Vocabulary(self.spec, subject, self.new), other.copy()
+            words = Vocabulary(self.spec, subject, self.new)
+            partner = other.copy()
             # A partner may also show that an optional part of the subject is not None.
             optional = [Term(term.expr, needs=term.given) for term in words.own if term.given]
             for premises, loose in links(partner, subject, ("<", ">")):
@@ -231,7 +235,8 @@ def _for_other_members(lemma: ir.Expr, subject: Subject, words: Vocabulary) -> I
     twins = (pair for pair in itertools.combinations(loops, 2) if pair[0].domain == pair[1].domain)
     for replaced in (*((each,) for each in loops), *twins):
         for source, record in _records(lemma, replaced, subject, words):
-            binders, premises = list[ir.Binder](), list[ir.Expr]()
+            binders = list[ir.Binder]()
+            premises = list[ir.Expr]()
             values: dict[str, ir.Expr] = {}
             for each in lemma.binders:
                 if each in replaced:
@@ -250,7 +255,8 @@ def _records(
     lemma: ir.Expr, loops: Sequence[ir.Binder], subject: Subject, words: Vocabulary
 ) -> Iterator[tuple[Subject, ir.Expr]]:
     """Records with the fields that a lemma reads. One that nothing fits may have any value."""
-    type_, names = loops[0].type, [each.as_name for each in loops]
+    type_ = loops[0].type
+    names = [each.as_name for each in loops]
     assert isinstance(type_, RecordType)
     nodes = ir.walk(lemma, into_helpers=False)
     used = {node.name for node in nodes if isinstance(node, ir.Field) and node.record in names}
@@ -265,7 +271,8 @@ def _records(
     )
     for choice in distinct_choices(options):
         given = (each for term in choice for each in (*term.given, *term.needs))
-        binders, conditions = (*subject.binders, *lacking), (*subject.conditions, *given)
+        binders = (*subject.binders, *lacking)
+        conditions = (*subject.conditions, *given)
         record = ir.RecordExpr(type=type_, fields=tuple(term.expr for term in choice))
         yield replace(subject, binders=binders, conditions=conditions), record
 

@@ -83,7 +83,8 @@ class Patch:
     @cached_property
     def lemmas(self) -> list[Lemma]:
         """The new lemmas, each with a name of its own, and then the restated ones."""
-        proof, found = self.inherited.proof, []
+        proof = self.inherited.proof
+        found = []
         taken = {*dir(proof), *(variable.name for variable in proof.ir.variables)}
         for guess in (each for each in self.guesses if not each.restates):
             names = itertools.chain([guess.name], (f"{guess.name}_{n}" for n in itertools.count(2)))
@@ -118,9 +119,11 @@ class Patch:
     @property
     def imports(self) -> list[str]:
         """The lines for what the text names, and the file lacks."""
-        names, wanted = self.inherited.names, dict[str, list[str]]()
-        functions = self._writer.functions | {"lemma"} if self.body and self.lemmas else set()
-        for name in sorted(functions | self._writer.functions):
+        names = self.inherited.names
+        wanted = dict[str, list[str]]()
+        # Writing the body has told the writer what it names.
+        marks = {"lemma"} if self.body and self.lemmas else set()
+        for name in sorted(marks | self._writer.functions):
             wanted.setdefault("ionian", []).append(name)
         for cls in dict.fromkeys([*self.inherited.bases, *self._writer.classes.values()]):
             wanted.setdefault(cls.__module__, []).append(cls.__name__)
@@ -129,18 +132,22 @@ class Patch:
 
     def load(self) -> type[Protocol]:
         """The proof with exactly this text."""
-        inherited, name, text = self.inherited, self.name, self.text
+        inherited = self.inherited
+        name = self.name
+        text = self.text
         if not self.body:
             return inherited.proof
         if not inherited.bases:
-            name, text = f"Repaired{name}", f"class Repaired{name}({name}):\n{text}"
+            text = f"class Repaired{name}({name}):\n{text}"
+            name = f"Repaired{name}"
         return load_source(
             inherited.names, [*self.imports, text], name + base_suffix(inherited.proof)
         )
 
     def _settings(self) -> Iterator[str]:
         """Those that differ from what the class would inherit."""
-        proof, dropped = self.inherited.proof, self.dropped
+        proof = self.inherited.proof
+        dropped = self.dropped
         settings = {
             "order": proof.order,
             "theorems": tuple(name for name in proof.theorems if name not in dropped),
@@ -159,7 +166,8 @@ class Patch:
         for action in (
             each for each in self.inherited.proof.ir.actions if each.name in self.recording
         ):
-            writes, blocks = writes_of(action), dict[str, None]()
+            writes = writes_of(action)
+            blocks = dict[str, None]()
             for number, write in enumerate(writes):
                 later = {each.variable for each in writes[number:]}
                 for recorder in self.inherited.recorders:

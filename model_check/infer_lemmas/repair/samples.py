@@ -23,7 +23,8 @@ class Samples:
     """Some reachable states of a cluster. `names` are those of the file that gets the lemmas."""
 
     def __init__(self, cluster: Protocol, names: dict[str, object]) -> None:
-        self._cluster, self._names = cluster, names
+        self._cluster = cluster
+        self._names = names
         self._tests: dict[Claim, Callable[[object], bool]] = {}
         self._texts: set[tuple[str, str]] = set()
         self._plausible: dict[Claim, bool] = {}

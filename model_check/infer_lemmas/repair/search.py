@@ -46,20 +46,26 @@ class Search:
         settled: Mapping[Obligation, set[str]],
         show: Callable[[str], None],
     ) -> None:
-        self._inherited, self._cluster, self._show = inherited, cluster, show
-        self._settled, self._samples = settled, Samples(cluster, inherited.names)
+        self._inherited = inherited
+        self._cluster = cluster
+        self._show = show
+        self._settled = settled
+        self._samples = Samples(cluster, inherited.names)
         self._sieve = Sieve(cluster, self._samples)
-        spec, theorems, hints = cluster.ir, cluster.theorems, read_hints(type(cluster))
-        stated, self._hints = spec.safety_properties, hints
+        spec = cluster.ir
+        theorems = cluster.theorems
+        stated = spec.safety_properties
+        self._hints = read_hints(type(cluster))
         claims = [Claim(p.name, p.body, p.on_step, p.name in theorems) for p in stated]
         claims += [Claim(name) for name in (DEFINED, *(each.name for each in spec.refinements))]
         self._claims = {claim.name: claim for claim in claims}
         self._lemmas = {p.name for p in stated if p.topic and is_shipped(p.place.file)}
         own = {p.name for p in stated if p.topic} - self._lemmas
-        self._needed = with_supports({DEFINED, *inherited.required, *own}, hints)
-        self._wanted = with_supports(self._claims.keys() - self._lemmas, hints)
+        self._needed = with_supports({DEFINED, *inherited.required, *own}, self._hints)
+        self._wanted = with_supports(self._claims.keys() - self._lemmas, self._hints)
         """With the added invariants and the refinements, which are given up if nothing helps."""
-        proved = [c for c in claims if c.is_assumed and c.name in {o.lemma for o in hints}]
+        hinted = {obligation.lemma for obligation in self._hints}
+        proved = [claim for claim in claims if claim.is_assumed and claim.name in hinted]
         parent = inherited.parent or spec
         old = {v.name for v in parent.variables} if inherited.parent else _read_by(proved)
         new = [variable.name for variable in spec.variables if variable.name not in old]
@@ -71,7 +77,8 @@ class Search:
         self._alive: list[Guess] = []
         self._failures = Counter[Guess]()
         self._given_up: list[str] = []
-        self._weakenings, self._batches = 0, self._new_guesses()
+        self._weakenings = 0
+        self._batches = self._new_guesses()
         self.open: list[Goal] = []
         """The goals that have a counterexample without any guess."""
         self._find_open(lambda obligation: obligation not in settled)
@@ -138,7 +145,8 @@ class Search:
         ]
 
     def _is_inductive(self, guess: Guess, choice: Choice) -> bool:
-        given, goals = [*choice.guesses, guess], self._sieve.goals_of(guess)
+        given = [*choice.guesses, guess]
+        goals = self._sieve.goals_of(guess)
         return not any(self._sieve.counterexample(given, goal) for goal in goals)
 
     def _find_open(self, is_suspect: Callable[[Obligation], bool]) -> None:
@@ -180,7 +188,8 @@ class Search:
         self._alive.sort(key=lambda guess: (self._failures[guess], self._guesses[guess]))
         # A lemma that nothing needs gets no guess of its own.
         wanted = [goal for goal in self.open if goal.claim.name in self._wanted]
-        chosen, stuck = list[Guess](), list[Goal]()
+        chosen = list[Guess]()
+        stuck = list[Goal]()
         for goal in wanted:
             self._show(f"choosing lemmas for {goal.obligation.label}")
             more = self._inductive(goal, chosen)
@@ -193,7 +202,9 @@ class Search:
 
     def _inductive(self, first: Goal, chosen: list[Guess]) -> list[Guess] | None:
         """Further guesses that close a goal and their own goals. None if none are found."""
-        found, waiting, last = list[Guess](), [first], self._sieve.questions + _MAX_QUESTIONS
+        found = list[Guess]()
+        waiting = [first]
+        last = self._sieve.questions + _MAX_QUESTIONS
         while waiting:
             goal = waiting.pop(0)
             if (more := self._closing(goal, [*chosen, *found])) is not None:
@@ -202,7 +213,8 @@ class Search:
             elif isinstance(goal.claim, Guess) and self._sieve.questions < last:
                 # A step breaks it although all guesses hold, so no choice can include it.
                 self._alive.remove(goal.claim)
-                found, waiting = [], [first]
+                found = []
+                waiting = [first]
             else:
                 return None
         return found

@@ -29,7 +29,8 @@ class Sieve:
 
     def __init__(self, cluster: Protocol, samples: Samples) -> None:
         limit = _MASK_LIMIT_WITH_LOGS if replicates_logs(cluster.ir) else MASK_LIMIT
-        self._encoder, self._samples = Encoder(cluster, limit), samples
+        self._encoder = Encoder(cluster, limit)
+        self._samples = samples
         self._circuit = self._encoder.circuit
         self._state = InductionSteps(cluster, 0, (), SLOTS, self._encoder)
         self._writes = {action.name: ir.written(action) for action in cluster.ir.actions}
@@ -90,7 +91,8 @@ class Sieve:
     def _failure(self, action: str, claim: Claim) -> Literal:
         if action in self._writes:
             steps = self._state.then(action)
-            move, states = steps.moves[-1], steps.states[-1 - claim.on_step :]
+            move = steps.moves[-1]
+            states = steps.states[-1 - claim.on_step :]
             if claim.body is None:
                 wrong = [steps.fails(goal_of(claim.name), ignore_overflow=True)]
             else:

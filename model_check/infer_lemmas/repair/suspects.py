@@ -27,7 +27,8 @@ def settled_obligations(
     """
     prover = Prover(proof, frozenset(), Limits(_TIMEOUT))
     cache = None if caching is Caching.OFF else ObligationCache(prover.known, prover.limits.seed)
-    same, found = _unchanged(proof.ir, parent), {}
+    same = _unchanged(proof.ir, parent)
+    found = {}
     for obligation in prover.encoding.obligations:
         hint = hints.get(obligation)
         used = {name for support in hint.support for name in support} if hint else None
@@ -43,7 +44,8 @@ def settled_obligations(
 def _quickly(
     prover: Prover, obligation: Obligation, hint: Discharge | None, cache: ObligationCache | None
 ) -> tuple[Support, ...] | None:
-    encoding, usable = prover.encoding, prover.everything(obligation)
+    encoding = prover.encoding
+    usable = prover.everything(obligation)
     queries = encoding.queries(obligation)
     key = cache.key_of(obligation, queries) if cache else ""
     if cache and (kept := cache.find(key, encoding.axioms, usable)) is not None:

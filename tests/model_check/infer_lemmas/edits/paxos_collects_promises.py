@@ -19,7 +19,8 @@ class Edit(Paxos, variant=True):
     def collect(self, m: Promise) -> None:
         require(m in self.promises)
         self.heard[m.ballot] |= {m.acceptor}
-        vote, best = m.highest_vote, self.best[m.ballot]
+        vote = m.highest_vote
+        best = self.best[m.ballot]
         if vote is not None and (best is None or best.ballot < vote.ballot):
             self.best[m.ballot] = vote
 

@@ -15,7 +15,8 @@ class Edit(Paxos, variant=True):
 
     @action
     def phase_2b(self, a: Acceptor, m: Accept) -> None:
-        vote, promised = self.max_vote[a], self.max_bal[a]
+        vote = self.max_vote[a]
+        promised = self.max_bal[a]
         require(vote is None or vote.ballot <= m.ballot)
         super().phase_2b(a, m)
         self.max_bal[a] = promised
