@@ -62,6 +62,6 @@ def _guesses(source: type[Protocol], proof: type[Protocol], kind: Kind) -> Itera
     variables = {variable.name for variable in proof.ir.variables}
     for each in source.ir.of_kind("invariant"):
         doc = summary_of(each.doc)
-        guess = Guess(each.name, body=each.body, doc=doc, kind=kind, uses=each.uses)
+        guess = Guess(name=each.name, body=each.body, doc=doc, kind=kind, uses=each.uses)
         if not hasattr(proof, each.name) and guess.reads <= variables:
             yield guess

@@ -159,9 +159,8 @@ class _Work:
             if failure and failure.counterexample:  # the cluster was too small to show it
                 search = self._searching(self._base, failure.counterexample.sizes)
             else:
-                blamed = [
-                    g for g in choice.guesses if failure and g.name == failure.obligation.lemma
-                ]
+                lemma = failure and failure.obligation.lemma
+                blamed = [guess for guess, name in patch.lemma_names.items() if name == lemma]
                 search.avoid(blamed or choice.guesses)
         undecided = [a for a in self._attempts if a.failure and a.failure.result == "unknown"]
         if not undecided:

@@ -13,6 +13,7 @@ Tracing a value to the step that wrote it follows Basilisk (Zhang et al., 2025).
 - `suspects.py`, `sieve.py`: the questions to Z3, and those to the SAT solver.
 - `guesses.py`, `weakening.py`: new lemmas, and weaker forms of inherited ones.
 - `atoms.py`, `subjects.py`: the simple claims about a variable, and the terms in them.
-- `claims.py`, `wording.py`: claims, goals, and the name and the docstring of a guess.
+- `claims.py`: claims, guesses and goals.
+- `wording.py`, `sentences.py`, `implications.py`: the name and the docstring of a chosen guess.
 - `effects.py`, `expressions.py`: the writes of an action, and substitution.
 """

@@ -40,13 +40,30 @@ class Kind(IntEnum):
     EXCUSE = 10
 
 
+@dataclass(frozen=True, kw_only=True)
+class Weakening:
+    """Which of the `claims` of an inherited lemma a guess keeps, and how."""
+
+    claims: tuple[ir.Expr, ...]
+    claim: ir.Expr
+    change: str = ""
+    """Such as "with quorums of `Electing`"."""
+    exception: ir.Expr | None = None
+
+
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Guess(Claim):
-    """A possible lemma."""
+    """A possible lemma. If it is chosen and has no `name` or `doc`, `wording.py` makes them."""
 
+    name: str = ""
     body: ir.Expr
-    doc: str
     kind: Kind
+    doc: str = ""
+    about: str = ""
+    """The variable that it describes."""
+    origin: str = ""
+    """Where it comes from, as the docstring of a formula that is too long to put in words."""
+    weakening: Weakening | None = None
     uses: tuple[str, ...] = ()
     """The inherited lemmas that its proof is known to need."""
 

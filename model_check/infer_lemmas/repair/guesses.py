@@ -22,7 +22,6 @@ from ionian.model_check.infer_lemmas.repair.expressions import (
     renamed,
 )
 from ionian.model_check.infer_lemmas.repair.subjects import Subject, Term, subjects_of
-from ionian.model_check.infer_lemmas.repair.wording import worded
 
 _MAX_PREMISES = 2
 
@@ -70,7 +69,7 @@ class Guesser:
                 for each in comparisons(loose, [*words.own, *optional, *words.new]):
                     given = (*subject.conditions, *partner.conditions, *premises, *each.premises)
                     body = for_all((*subject.binders, *partner.binders), given, each.claim)
-                    yield worded(body, Kind.GUARD, subject.variable, partner.variable)
+                    yield Guess(body=body, kind=Kind.GUARD, about=subject.variable)
 
     def about_old(self, actions: Collection[str]) -> Iterator[Guess]:
         """Facts about the inherited variables that some actions read. The proof may lack them."""
@@ -107,8 +106,7 @@ class Guesser:
                 continue
             body = for_all(subject.binders, (*subject.conditions, *each.premises), each.claim)
             if subject.variable in ir.reads(body):
-                shown = [c for c in subject.conditions if subject.variable not in ir.reads(c)]
-                yield worded(body, Kind.FACT, subject.variable, conditions=shown)
+                yield Guess(body=body, kind=Kind.FACT, about=subject.variable)
 
     def _conditions(self, subject: Subject) -> list[ir.Expr]:
         """The guards that may concern a subject, and the equations between its own parts."""
@@ -155,7 +153,7 @@ class Guesser:
             for guard in (each for each in lost if each not in write.guards):
                 for premises in (c for n in counts for c in itertools.combinations(light, n)):
                     body = for_all(write.binders, premises, guard)
-                    yield worded(body, Kind.GUARD, name, conditions=premises[-1:])
+                    yield _implied_guard(name, body)
 
 
 def _form(write: Write) -> tuple[str, type]:
@@ -286,5 +284,11 @@ def _reading(node: ir.Expr, old: str, new: str) -> ir.Expr:
 
 
 def _analogy(lemma: Claim, body: ir.Expr, variable: str) -> Guess:
-    doc = f"`{lemma.name}` also applies to `{variable}`."
-    return Guess(f"{lemma.name}_for_{variable}", body=body, doc=doc, kind=Kind.ANALOGY)
+    name = f"{lemma.name}_for_{variable}"
+    origin = f"carries a claim of `{lemma.name}` over to `{variable}`"
+    return Guess(name=name, body=body, kind=Kind.ANALOGY, about=variable, origin=origin)
+
+
+def _implied_guard(action: str, body: ir.Expr) -> Guess:
+    origin = f"the guards of `{action}` imply one that it does not check"
+    return Guess(name=f"{action}_has_implied_guard", body=body, kind=Kind.GUARD, origin=origin)

@@ -15,6 +15,7 @@ from ionian.model_check.infer_lemmas.lemmas import Lemma, load_source
 from ionian.model_check.infer_lemmas.repair.claims import Guess
 from ionian.model_check.infer_lemmas.repair.effects import Write, writes_of
 from ionian.model_check.infer_lemmas.repair.expressions import conjunction, free
+from ionian.model_check.infer_lemmas.repair.wording import docstring_of, docstring_of_forms, name_of
 from ionian.model_check.shared.running.trace import base_suffix
 from ionian.spec.language import Protocol
 
@@ -81,20 +82,32 @@ class Patch:
         return f"{written}Proof" if self.inherited.bases else written
 
     @cached_property
+    def lemma_names(self) -> dict[Guess, str]:
+        """The lemma of each guess. Only the forms of an inherited one share a name."""
+        proof = self.inherited.proof
+        taken = {*dir(proof), *(variable.name for variable in proof.ir.variables)}
+        found = {each: each.name for each in self.guesses if each.restates}
+        for guess in (each for each in self.guesses if not each.restates):
+            wanted = name_of(guess, proof)
+            names = itertools.chain([wanted], (f"{wanted}_{n}" for n in itertools.count(2)))
+            found[guess] = next(each for each in names if each not in taken)
+            taken.add(found[guess])
+        return found
+
+    @cached_property
     def lemmas(self) -> list[Lemma]:
-        """The new lemmas, each with a name of its own, and then the restated ones."""
+        """The new lemmas, and then the restated ones."""
         proof = self.inherited.proof
         found = []
-        taken = {*dir(proof), *(variable.name for variable in proof.ir.variables)}
         for guess in (each for each in self.guesses if not each.restates):
-            names = itertools.chain([guess.name], (f"{guess.name}_{n}" for n in itertools.count(2)))
-            taken.add(name := next(each for each in names if each not in taken))
+            text = self._writer.write(guess.body)
             uses = tuple(each for each in guess.uses if hasattr(proof, each))
-            found.append(Lemma(name, self._writer.write(guess.body), uses, "", doc=guess.doc))
+            doc = docstring_of(guess, proof)
+            found.append(Lemma(self.lemma_names[guess], text, uses, "", doc=doc))
         for old in proof.ir.properties:
             if forms := [each for each in self.guesses if each.restates and each.name == old.name]:
                 text = self._writer.write(conjunction(each.body for each in forms))
-                doc = "What still holds of the inherited lemma." if forms[1:] else forms[0].doc
+                doc = docstring_of_forms(forms, proof)
                 found.append(Lemma(old.name, text, topic=old.topic, doc=doc))
         return found
 

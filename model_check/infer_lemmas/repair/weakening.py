@@ -7,32 +7,35 @@ from ionian.language import ir
 from ionian.language.scope_bounds.inlining import with_parts
 from ionian.model_check.infer_lemmas.language.formulas import joined, quantified, rewritten
 from ionian.model_check.infer_lemmas.repair.atoms import Vocabulary, links
-from ionian.model_check.infer_lemmas.repair.claims import Claim, Guess, Kind
+from ionian.model_check.infer_lemmas.repair.claims import Claim, Guess, Kind, Weakening
 from ionian.model_check.infer_lemmas.repair.guesses import Guesser, conjuncts, origins
 from ionian.model_check.infer_lemmas.repair.subjects import Subject
-from ionian.model_check.infer_lemmas.repair.wording import phrase
 
 
 def weaker_forms(lemma: Claim, guesser: Guesser) -> Iterator[Guess]:
     """Each of its claims alone, with `<=` for `<`, with other quorums, or with an exception."""
+    claims = tuple(conjuncts(lemma))
 
-    def form(body: ir.Expr, doc: str, kind: Kind = Kind.WEAKER) -> Guess:
-        return Guess(lemma.name, body=body, is_theorem=lemma.is_theorem, doc=doc, kind=kind)
+    def form(body: ir.Expr, how: Weakening) -> Guess:
+        kind = Kind.WEAKER if how.exception is None else Kind.EXCUSE
+        is_theorem = lemma.is_theorem
+        return Guess(name=lemma.name, body=body, is_theorem=is_theorem, kind=kind, weakening=how)
 
-    for part in conjuncts(lemma):
-        yield form(part, f"Of the inherited lemma, only that {phrase(part)}.")
+    for part in claims:
+        alone = Weakening(claims=claims, claim=part)
+        yield form(part, alone)
         for node in ir.walk(part, into_helpers=False):
             if isinstance(node, ir.Compare) and node.operator in ("<", ">"):
                 relaxed = replace(node, operator=f"{node.operator}=")
-                yield form(
-                    _with(part, node, relaxed), f"The inherited lemma, with `{relaxed.operator}`."
-                )
+                change = f"with `{relaxed.operator}` in place of one `{node.operator}`"
+                yield form(_with(part, node, relaxed), replace(alone, change=change))
         for kind in guesser.spec.quorum_kinds:
-            yield form(_with_quorums(part, kind.cls), f"The inherited lemma, for `{kind.name}`.")
+            change = f"with quorums of `{kind.name}`"
+            yield form(_with_quorums(part, kind.cls), replace(alone, change=change))
         if isinstance(part, ir.Quantifier) and part.operator == "all":
             for excuse in _excuses(part, guesser):
                 body = replace(part, body=joined("or", [part.body, excuse]))
-                yield form(body, f"The inherited lemma, unless {phrase(excuse)}.", Kind.EXCUSE)
+                yield form(body, replace(alone, exception=excuse))
 
 
 def _excuses(lemma: ir.Quantifier, guesser: Guesser) -> Iterator[ir.Expr]:

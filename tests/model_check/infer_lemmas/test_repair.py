@@ -99,8 +99,8 @@ def test_the_printed_text_is_a_proof(edit, ionian):
         "from ionian.proofs.paxos.proof import PaxosProof\n\n\n"
         "class EditProof(Edit, PaxosProof):\n"
         "    @lemma\n"
-        "    def accepts_ballot_in_used(self) -> bool:\n"
-        '        """For `accepts`, `ballot` is in `used`."""\n'
+        "    def accept_ballot_in_used(self) -> bool:\n"
+        '        """Each `Accept`\'s `ballot` is in `used`."""\n'
         "        return all(m.ballot in self.used for m in self.accepts)\n",
     )
     paste(report)
@@ -113,7 +113,7 @@ def test_the_printed_text_is_a_proof(edit, ionian):
     [
         ("paxos_vote_is_own_bound", "def votes_bind("),
         long("paxos_collects_promises", "def promises_report_the_highest_for_heard("),
-        long("paxos_repeats_decision", "The inherited lemma, unless `decides` has a match."),
+        long("paxos_repeats_decision", "As inherited, unless `decides` has a matching `Decide`."),
         long("multi_active_leader", "def promises_cover_all_slots("),
         ("paxos_promise_ceiling", "not self.below(self.ceiling[a], self.max_bal[a])"),
         long("multi_paxos_handover", "or (self.is_unused(b, m.slot) and b in self.retired)"),
@@ -154,7 +154,7 @@ def test_another_lemma_is_chosen_if_z3_does_not_finish(edit, monkeypatch):
     real = repairing.first_open
 
     def undecided_at_one_lemma(task, queue, *others):
-        hard = (each for each in queue if each.lemma == "accepts_ballot_in_used")
+        hard = (each for each in queue if each.lemma == "accept_ballot_in_used")
         return next((Discharge(each, "unknown") for each in hard), None) or real(
             task, queue, *others
         )
@@ -162,7 +162,7 @@ def test_another_lemma_is_chosen_if_z3_does_not_finish(edit, monkeypatch):
     monkeypatch.setattr(repairing, "first_open", undecided_at_one_lemma)
     edit(REMEMBERS)
     found = repaired()
-    assert (found.verdict, "accepts_ballot_in_used" in found.patch.text) == ("proved", False)
+    assert (found.verdict, "accept_ballot_in_used" in found.patch.text) == ("proved", False)
 
 
 @pytest.mark.long
@@ -186,7 +186,7 @@ def test_a_failure_names_what_is_left_and_what_has_helped(edit, ionian, monkeypa
     monkeypatch.setattr("ionian.cli.proofs.suggest.is_too_large", lambda _: True)
     edit(REMEMBERS)
     status, report = ionian("prove edit.py --suggest")
-    assert (status, "accepts_ballot_in_used" in printed_text(report)) == (3, True)
+    assert (status, "accept_ballot_in_used" in printed_text(report)) == (3, True)
     assert "open: phase_2a does not preserve one_proposal_per_ballot\n" in report
     assert "NOT PROVED  not repaired" in report
 
