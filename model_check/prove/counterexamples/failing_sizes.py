@@ -76,7 +76,7 @@ def smallest_violation(
                 found = cross_check([protocol], replace(claim, walks_undo=False))
             run = found.refutation.trace if found.refutation else None
             if run is None and is_open:
-                run = _compiled_search(protocol, names, seconds)
+                run = compiled_search(protocol, names, seconds)
             if run is not None:
                 return as_short_refutation(run, names)
     return None
@@ -120,7 +120,8 @@ def _doubted(spec: type[Protocol], sizes: list[Sizes]) -> list[Sizes]:
     return (suspects or [s for s in sizes if max(s.sorts.values(), default=0) > 2])[:_COMPILED]
 
 
-def _compiled_search(protocol: Protocol, names: Collection[str], seconds: float) -> Trace | None:
+def compiled_search(protocol: Protocol, names: Collection[str], seconds: float) -> Trace | None:
+    """A run that violates one of some properties, if the search of `check` finds one in time."""
     from ionian.model_check.checking.check import check  # noqa: PLC0415  # few proofs need LLVM
 
     for symmetry, boxes in ((True, True), (True, False), (False, False)):

@@ -258,7 +258,7 @@ def test_a_threshold_that_fails_only_in_a_large_cluster_gets_a_run(cause, load_s
 def test_a_large_cluster_gets_a_run_although_steps_undo_each_other(
     options, tmp_path, monkeypatch, capsys
 ):
-    monkeypatch.setattr(failing_sizes, "_compiled_search", lambda *_: None)
+    monkeypatch.setattr(failing_sizes, "compiled_search", lambda *_: None)
     text = TWO_SETS.format(assumed="True", needed="min(len(Node) // 2 + 1, 5)")
     text += "    @action\n    def restart(self) -> None: self.yes, self.no = set(), set()\n"
     (tmp_path / "sets.py").write_text(text)
