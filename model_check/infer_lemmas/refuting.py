@@ -1,6 +1,6 @@
 """Looks for a short run that violates a property, for which no lemma can help."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
@@ -13,15 +13,23 @@ from ionian.model_check.cross_check import (
 )
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.infer_lemmas.scopes.induction import goals_of
+from ionian.model_check.prove.counterexamples.failing_sizes import compiled_search
+from ionian.model_check.prove.counterexamples.false_lemmas import as_short_refutation
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import violation
-from ionian.platforms.deadline import TimeIsUpError, check_deadline
+from ionian.platforms.deadline import TimeIsUpError, check_deadline, seconds_for_query
+from ionian.platforms.progress import aside
 from ionian.spec.language import Protocol, ScopeError, State, Step
 
+_COMPILED_SECONDS = 10.0
+"""For the compiled search. Compiling may take as long again."""
 
-def refute(spec: type[Protocol], suspects: Sequence[Protocol], seed: int) -> CrossCheck | None:
+
+def refute(
+    spec: type[Protocol], suspects: Sequence[Protocol], seed: int, ignored: Collection[str] = ()
+) -> CrossCheck | None:
     """CPython's search, if it finds a violation: in the suspected scopes, or else in small ones.
 
     Raises SpecError if it meets an expression without a value.
@@ -31,12 +39,31 @@ def refute(spec: type[Protocol], suspects: Sequence[Protocol], seed: int) -> Cro
         with suppress(ScopeError):
             protocols.append(spec(suspect.scope, quorums=suspect.quorum_systems))
     protocols = protocols or small_scopes(spec)
-    claim = Claim([name for name in goals_of(spec.ir) if name != DEFINED])
+    claim = Claim([name for name in goals_of(spec.ir) if name not in (DEFINED, *ignored)])
     searched = cross_check(protocols, claim, seed=seed)
     if searched.refutation is None:
         return None
     protocol = protocols[len(searched.searched) - 1]
     return replace(searched, refutation=_shortened(protocol, searched.refutation))
+
+
+def refute_edit(spec: type[Protocol], seed: int) -> CrossCheck | None:
+    """A violation after an edit. A false lemma is none, because a correct edit may break one.
+
+    The runs of Paxos and Raft are too long for CPython, so the default scope gets a compiled search
+    too, if there is time.
+    """
+    stated = spec.ir.safety_properties
+    if found := refute(spec, (), seed, ignored=[each.name for each in stated if each.topic]):
+        return found
+    if seconds_for_query() < 2 * _COMPILED_SECONDS:
+        return None
+    names = [each.name for each in stated if not each.topic]
+    with aside("looking for a violation"):
+        run = compiled_search(spec(), names, _COMPILED_SECONDS)
+    return (
+        None if run is None else CrossCheck(seed=seed, refutation=as_short_refutation(run, names))
+    )
 
 
 def _shortened(protocol: Protocol, found: Refutation) -> Refutation:

@@ -7,10 +7,11 @@ from dataclasses import dataclass, field, replace
 
 from ionian.language import ir
 from ionian.model_check.cross_check import CrossCheck
-from ionian.model_check.infer_lemmas.refuting import refute
+from ionian.model_check.infer_lemmas.refuting import refute_edit
 from ionian.model_check.infer_lemmas.repair.claims import Guess
 from ionian.model_check.infer_lemmas.repair.patch import Inherited, Patch
 from ionian.model_check.infer_lemmas.repair.search import Choice, Search
+from ionian.model_check.infer_lemmas.repair.sieve import Effort, EffortSpentError
 from ionian.model_check.infer_lemmas.repair.suspects import settled_obligations
 from ionian.model_check.prove.counterexamples.finite_models import sizes_of_clusters
 from ionian.model_check.prove.for_a_check import TIMEOUT, task_for
@@ -30,10 +31,12 @@ from ionian.platforms.deadline import TimeIsUpError, deadline
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import Protocol, Scope, SpecError
 
-MAX_CHOICES = 3
+_MAX_CHOICES = 3
 """This many choices of lemmas get the effort of a check. The best then gets that of `prove`."""
 _ELEMENTS = 3
 """Of nodes and of each ordered sort. With two, too many wrong guesses would be inductive."""
+_FOR_LEMMAS = 11 / 12
+"""The repair gets this share of the time. If it fails, the rest is for finding a violation."""
 
 
 @dataclass(frozen=True)
@@ -47,7 +50,8 @@ class Repair:
         left: Without a proof, the obligations that stay open.
         stopped: Without a proof, why the search has ended.
         is_cut_short: Whether that is because of the time limit or Ctrl-C.
-        cross_check: CPython's search for a violation, if it has found one.
+        refuted: Without a proof, the claims that are known to be false in a reachable state.
+        cross_check: The search for a violation, if it has found one.
     """
 
     patch: Patch
@@ -56,6 +60,7 @@ class Repair:
     left: tuple[Discharge, ...] = ()
     stopped: str = ""
     is_cut_short: bool = False
+    refuted: frozenset[str] = frozenset()
     cross_check: CrossCheck | None = None
 
     @property
@@ -85,19 +90,17 @@ def repair(
     check_provable(part)
     refuse_untranslatable(part)
     work = _Work(spec, inherited, limits, caching, progress)
+    end = time.monotonic() + max_seconds
     try:
-        with deadline(max_seconds):
-            found = work.run()
-            if found.proof is None:
-                progress("looking for a violation")
-                with suppress(SpecError):  # an open obligation reports an undefined expression
-                    return replace(found, cross_check=refute(spec, (), limits.seed))
-            return found
-    except TimeIsUpError:
-        reason = "the time is up; allow more with --max-time"
+        found = work.run_for(_FOR_LEMMAS * max_seconds)
+        if found.proof is None:
+            progress("looking for a violation")
+            # An open obligation reports an undefined expression.
+            with suppress(SpecError, TimeIsUpError), deadline(end - time.monotonic()):
+                return replace(found, cross_check=refute_edit(spec, limits.seed))
     except KeyboardInterrupt:
-        reason = "interrupted"
-    return replace(work.failure(reason), is_cut_short=True)
+        return replace(work.failure("interrupted"), is_cut_short=True)
+    return found
 
 
 @dataclass
@@ -135,13 +138,39 @@ class _Work:
         self._settled: dict[Obligation, set[str]] = {}
         self._attempts: list[_Attempt] = []
         self._tried_orders: set[Guess] = set()
+        self._effort = Effort()
 
-    def run(self) -> Repair:
-        """Choose lemmas until the prover accepts them."""
+    def run_for(self, seconds: float) -> Repair:
+        """The repair, or what has come closest to one when the time is up."""
+        try:
+            with deadline(seconds):
+                return self._run()
+        except TimeIsUpError:
+            reason = "the time is up; allow more with --max-time"
+        return replace(self.failure(reason), is_cut_short=True)
+
+    def _run(self) -> Repair:
+        try:
+            if found := self._try_choices():
+                return found
+            reason = "no guess excludes a counterexample to induction"
+        except EffortSpentError:
+            reason = "the search has used up its effort"
+        undecided = [a for a in self._attempts if a.failure and a.failure.result == "unknown"]
+        if not undecided:
+            return self.failure(reason)
+        best = min(undecided, key=lambda each: len(each.left))
+        self._attempts.clear()
+        if (proof := self._attempt(best.patch, self._limits).proof) is not None:
+            return self._success(best.patch, proof)
+        return self.failure("the lemmas fit a small cluster, but are not proved for any size")
+
+    def _try_choices(self) -> Repair | None:
+        """Choose lemmas until the prover accepts them with the effort of a check."""
         search = self._begin()
         tried = list[str]()
         brief = replace(self._limits, timeout=min(TIMEOUT, self._limits.timeout))
-        while len(tried) < MAX_CHOICES and not (choice := search.run()).stuck:
+        while len(tried) < _MAX_CHOICES and not (choice := search.run()).stuck:
             if (patch := self._patch(choice)).body in tried:
                 break
             try:
@@ -162,14 +191,7 @@ class _Work:
                 lemma = failure and failure.obligation.lemma
                 blamed = [guess for guess, name in patch.lemma_names.items() if name == lemma]
                 search.avoid(blamed or choice.guesses)
-        undecided = [a for a in self._attempts if a.failure and a.failure.result == "unknown"]
-        if not undecided:
-            return self.failure("no guess excludes a counterexample to induction")
-        best = min(undecided, key=lambda each: len(each.left))
-        self._attempts.clear()
-        if (proof := self._attempt(best.patch, self._limits).proof) is not None:
-            return self._success(best.patch, proof)
-        return self.failure("the lemmas fit a small cluster, but are not proved for any size")
+        return None
 
     def failure(self, reason: str) -> Repair:
         """The attempt that has come closest."""
@@ -179,7 +201,8 @@ class _Work:
             return Repair(best.patch, left=tuple(left[:1]), stopped=reason)
         choice = self._search.closest if self._search else Choice()
         left = [Discharge(goal.obligation, "sat") for goal in choice.stuck]
-        return Repair(self._patch(choice), left=tuple(left), stopped=reason)
+        refuted = frozenset(self._search.refuted if self._search else ())
+        return Repair(self._patch(choice), left=tuple(left), stopped=reason, refuted=refuted)
 
     def _begin(self) -> Search:
         """The search in the first cluster, with more history if that leaves fewer goals open."""
@@ -202,7 +225,7 @@ class _Work:
             parent = inherited.parent
             self._settled = settled_obligations(proof, parent, hints, self._caching, self._show)
         cluster = proof(Scope(**(sizes or _first_sizes(proof))))
-        self._search = Search(inherited, cluster, self._settled, self._show)
+        self._search = Search(inherited, cluster, self._settled, self._effort, self._show)
         return self._search
 
     def _patch(self, choice: Choice) -> Patch:

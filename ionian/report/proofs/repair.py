@@ -1,11 +1,12 @@
 """The report of `ionian prove --suggest` for an inherited proof: the text, and where it belongs."""
 
 import inspect
+from collections.abc import Iterator
 
 from rich.console import Console
 from rich.text import Text
 
-from ionian.language.errors import short_path
+from ionian.language.errors import is_shipped, short_path
 from ionian.language.unedited import is_unedited
 from ionian.model_check.infer_lemmas.repair.patch import Patch
 from ionian.model_check.infer_lemmas.repairing import Repair
@@ -27,16 +28,17 @@ def print_repair(out: Console, found: Repair, reference: str, stats: bool = Fals
         _print_failure(out, found, reference)
     else:
         if _is_needed(patch):
-            _print_patch(out, patch, "This repairs the proof.")
+            what = "a part of the proof" if found.unproved else "the proof"
+            _print_patch(out, patch, f"This repairs {what}.")
         else:
             put(out, "The proof needs no further lemma.", 0)
         if found.unproved and found.proof.verdict == "proved":
             left = ", ".join(found.unproved)
-            print_verdict(out, found.verdict, f"{left}; all else is proved, so a check passes")
+            print_verdict(out, found.verdict, f"{left}; all that a check requires is proved")
         else:
             print_proof(out, found.proof, stats)
         if found.proof.verdict == "proved":
-            print_next(out, _after_success(found, _with_class(reference, patch)))
+            print_next(out, "\n".join(_after_success(found, reference)))
 
 
 def _is_needed(patch: Patch) -> bool:
@@ -64,18 +66,21 @@ def _with_class(reference: str, patch: Patch) -> str:
     return f"{file}.py:{patch.name}{''.join(rest.partition('@')[1:])}"
 
 
-def _after_success(found: Repair, reference: str) -> str:
-    mappings = {each.name for each in found.patch.inherited.proof.ir.refinements}
-    lines = []
-    if names := "".join(f'"{name}", ' for name in found.unproved if name in mappings).rstrip():
-        lines.append(
-            f"next, to give that up, write in the variant: dropped_refinements = ({names})"
-        )
-    is_edited = not is_unedited(found.patch.inherited.proof.ir.place.file)
-    if is_edited and mappings.issuperset(found.unproved):
-        spec = quoted(reference)
-        lines.append(f"next, for a quick check anywhere: ionian prove {spec} --save-hints")
-    return "\n".join(lines)
+def _after_success(found: Repair, reference: str) -> Iterator[str]:
+    """The steps after pasting. Only a whole proof has hints to save."""
+    inherited = found.patch.inherited
+    if found.unproved:
+        yield f"next, to check it with that left open: ionian check {quoted(reference)}"
+        mappings = {each.name for each in inherited.proof.ir.refinements}
+        if not mappings.issuperset(found.unproved) or is_shipped(inherited.written.ir.place.file):
+            return
+        dropped = (*inherited.proof.dropped_refinements, *found.unproved)
+        names = "".join(f'"{name}", ' for name in dropped).rstrip()
+        yield f"next, to give that up, write in the variant: dropped_refinements = ({names})"
+    if not is_unedited(inherited.proof.ir.place.file):
+        when = "after that" if found.unproved else "next"
+        spec = quoted(_with_class(reference, found.patch))
+        yield f"{when}, for a quick check anywhere: ionian prove {spec} --save-hints"
 
 
 def _print_failure(out: Console, found: Repair, reference: str) -> None:

@@ -58,7 +58,7 @@ def filter_candidates(
     Raises SpecError if `guesses` does not extend the spec, or if a guess has no value in a state.
     """
     wanted = {o.lemma for o in obligations_of(provable_part(lambda: spec))}
-    whole, generated = with_templates(_extension(spec, guesses))
+    whole, generated = with_templates(class_of_candidates(spec, guesses))
     extended = provable_part(lambda: whole)
     offered = [p for p in extended.ir.of_kind("invariant") if p.name not in wanted]
     small = extended()
@@ -104,7 +104,9 @@ def _claims(spec: type[Protocol]) -> frozenset[str]:
     return frozenset([p.name for p in safety] + [r.name for r in spec.ir.refinements])
 
 
-def _extension(protocol: type[Protocol], candidates: type[Protocol] | None) -> type[Protocol]:
+def class_of_candidates(
+    protocol: type[Protocol], candidates: type[Protocol] | None
+) -> type[Protocol]:
     """The class of the candidates. It must have everything that the protocol has."""
     if candidates is None:
         return protocol

@@ -12,7 +12,7 @@ from ionian.model_check.infer_lemmas.repair.expressions import free
 from ionian.model_check.infer_lemmas.repair.guesses import Guesser
 from ionian.model_check.infer_lemmas.repair.patch import Inherited
 from ionian.model_check.infer_lemmas.repair.samples import Samples
-from ionian.model_check.infer_lemmas.repair.sieve import Sieve
+from ionian.model_check.infer_lemmas.repair.sieve import Effort, Sieve
 from ionian.model_check.infer_lemmas.repair.weakening import weaker_forms
 from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports, with_users
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
@@ -21,7 +21,7 @@ from ionian.platforms.deadline import check_deadline
 from ionian.spec.language import Protocol, State
 
 _MAX_WEAKENINGS = 4
-_MAX_QUESTIONS = 300
+_QUESTIONS_PER_GOAL = 300
 """To the SAT solver, for one goal and one batch of guesses."""
 _UNSTABLE, _EXISTENTIAL = 5, 10
 """What a guess costs for each variable that may shrink, and for each `any`. Z3 finds these hard."""
@@ -44,6 +44,7 @@ class Search:
         inherited: Inherited,
         cluster: Protocol,
         settled: Mapping[Obligation, set[str]],
+        effort: Effort,
         show: Callable[[str], None],
     ) -> None:
         self._inherited = inherited
@@ -51,7 +52,8 @@ class Search:
         self._show = show
         self._settled = settled
         self._samples = Samples(cluster, inherited.names)
-        self._sieve = Sieve(cluster, self._samples)
+        self._effort = effort
+        self._sieve = Sieve(cluster, self._samples, effort)
         spec = cluster.ir
         theorems = cluster.theorems
         stated = spec.safety_properties
@@ -79,6 +81,8 @@ class Search:
         self._given_up: list[str] = []
         self._weakenings = 0
         self._batches = self._new_guesses()
+        self.refuted: set[str] = set()
+        """The claims that were found to be false in a reachable state."""
         self.open: list[Goal] = []
         """The goals that have a counterexample without any guess."""
         self._find_open(lambda obligation: obligation not in settled)
@@ -92,6 +96,7 @@ class Search:
             self.closest = self.closest if self._weakenings else choice
             # A claim that is false goes first. The others may only be stuck because of it.
             false = {g.claim.name for g in choice.stuck if self._samples.refutes(g.claim)}
+            self.refuted |= false
             if stuck & self._wanted and (batch := next(self._batches, None)) is not None:
                 self._add(batch)
             elif not (lost := false or stuck) & self._needed:
@@ -204,13 +209,13 @@ class Search:
         """Further guesses that close a goal and their own goals. None if none are found."""
         found = list[Guess]()
         waiting = [first]
-        last = self._sieve.questions + _MAX_QUESTIONS
+        last = self._effort.questions + _QUESTIONS_PER_GOAL
         while waiting:
             goal = waiting.pop(0)
             if (more := self._closing(goal, [*chosen, *found])) is not None:
                 found += more
                 waiting[:0] = self._goals_of(more)
-            elif isinstance(goal.claim, Guess) and self._sieve.questions < last:
+            elif isinstance(goal.claim, Guess) and self._effort.questions < last:
                 # A step breaks it although all guesses hold, so no choice can include it.
                 self._alive.remove(goal.claim)
                 found = []

@@ -79,7 +79,7 @@ class Phrases:
         """A clause that follows from a claim. `about` is the variable that the claim describes."""
         inner = claim.operand if isinstance(claim, ir.Not) else claim
         if isinstance(inner, ir.Call) and (own := [*filter(None, map(self.part, inner.arguments))]):
-            others = [self.noun(each) for each in inner.arguments if not self.part(each)]
+            others = [self._argument(each) for each in inner.arguments if not self.part(each)]
             verb = "holds" if inner is claim else "is false"
             parts = listed([f"`{each}`" for each in own])
             rest = f", with {listed(others)}" if others else ""
@@ -125,6 +125,12 @@ class Phrases:
                 if self.part(first):
                     return f"`{entry}` of its {self._keys([first, *rest])}"
         return f"`{self._writer.write(term).replace('self.', '')}`"
+
+    def _argument(self, term: ir.Expr) -> str:
+        """Without the keys of a map, for which a call leaves no room."""
+        if isinstance(term, ir.Read) and term.keys:
+            return f"an entry of `{term.variable}`"
+        return self.noun(term)
 
     def _keys(self, keys: Sequence[ir.Expr]) -> str:
         return listed([name if name.isalpha() else f"`{name}`" for name in map(self.part, keys)])

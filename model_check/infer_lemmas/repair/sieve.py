@@ -20,14 +20,33 @@ _HAS_A_VALUE = "has a value"
 """In the place of an action: the other claims show that a guess is defined."""
 _STEPS = 4_000_000
 """For one question. No answer counts as "no counterexample", since the prover has the last word."""
+MAX_QUESTIONS = 1_000
+"""For one repair. A successful one of Paxos asks some dozens, and one of Raft a few hundred."""
 _MASK_LIMIT_WITH_LOGS = 32
 """A step of Raft reads one message. Larger sets of them get a few slots, which is much quicker."""
+
+
+class EffortSpentError(Exception):
+    """The search of a repair has used up its effort."""
+
+
+class Effort:
+    """What the searches of one repair have spent. It is counted, so no machine gets further."""
+
+    def __init__(self) -> None:
+        self.questions = 0
+
+    def spend(self) -> None:
+        """Count a question. Raises EffortSpentError if it is one too many."""
+        self.questions += 1
+        if self.questions > MAX_QUESTIONS:
+            raise EffortSpentError
 
 
 class Sieve:
     """Each action has a circuit of its own, so that what it leaves alone needs no search."""
 
-    def __init__(self, cluster: Protocol, samples: Samples) -> None:
+    def __init__(self, cluster: Protocol, samples: Samples, effort: Effort) -> None:
         limit = _MASK_LIMIT_WITH_LOGS if replicates_logs(cluster.ir) else MASK_LIMIT
         self._encoder = Encoder(cluster, limit)
         self._samples = samples
@@ -37,7 +56,7 @@ class Sieve:
         self._values: dict[Claim, tuple[Literal, Literal]] = {}
         self._failures: dict[Goal, Literal] = {}
         self._examples = defaultdict[Goal, list[State]](list)
-        self.questions = 0
+        self._effort = effort
         self.assume(())
 
     def assume(self, claims: Iterable[Claim]) -> None:
@@ -67,7 +86,7 @@ class Sieve:
         if goal not in self._failures:
             self._failures[goal] = self._failure(goal.action, goal.claim)
         conditions = [*(self._now(each)[0] for each in assumed), self._failures[goal]]
-        self.questions += 1
+        self._effort.spend()
         answer = self._solver.check(self._circuit.all_of(conditions))
         if answer.verdict != "sat":
             self._enough[goal].append(set(assumed))

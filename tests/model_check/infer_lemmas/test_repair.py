@@ -13,7 +13,8 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.folders import folder_of
-from ionian.model_check.infer_lemmas import repairing
+from ionian.model_check.infer_lemmas import refuting, repairing
+from ionian.model_check.infer_lemmas.repair import sieve
 from ionian.model_check.infer_lemmas.repair.search import Search
 from ionian.model_check.infer_lemmas.repair.sieve import Sieve
 from ionian.model_check.prove.proof import prove
@@ -57,6 +58,12 @@ def ionian(capsys):
         return status, capsys.readouterr().out
 
     return command
+
+
+@pytest.fixture
+def without_search_for_a_run(monkeypatch):
+    """The edit is correct, and that search takes seconds."""
+    monkeypatch.setattr(repairing, "refute_edit", lambda *_: None)
 
 
 def repaired(seconds=PATIENT):
@@ -142,6 +149,7 @@ def test_an_unsafe_edit_is_never_proved(name, old, new, edit):
     assert (found.proof, found.verdict in ("violated", "not_proved")) == (None, True)
 
 
+@pytest.mark.usefixtures("without_search_for_a_run")
 def test_a_search_that_sees_no_counterexample_proves_nothing(edit, monkeypatch):
     monkeypatch.setattr(Sieve, "counterexample", lambda *_: None)
     edit(REMEMBERS)
@@ -174,6 +182,7 @@ def test_an_order_that_no_small_cluster_needs_is_added(edit):
     assert "m.voted_in < m.ballot" in found.patch.text
 
 
+@pytest.mark.usefixtures("without_search_for_a_run")
 def test_a_failure_names_what_is_left_and_what_has_helped(edit, ionian, monkeypatch):
     real = Search._choose
 
@@ -207,6 +216,75 @@ def test_the_time_limit_ends_a_repair(edit):
     edit(REMEMBERS)
     found = repaired(seconds=0)
     assert (found.verdict, found.is_cut_short) == ("not_proved", True)
+
+
+@pytest.mark.usefixtures("without_search_for_a_run")
+def test_the_effort_ends_a_repair(edit, monkeypatch):
+    monkeypatch.setattr(sieve, "MAX_QUESTIONS", 5)
+    edit(REMEMBERS)
+    found = repaired()
+    assert (found.stopped, found.is_cut_short) == ("the search has used up its effort", False)
+
+
+def test_an_unsafe_edit_gets_a_long_run_although_the_repair_runs_out_of_time(edit, monkeypatch):
+    monkeypatch.setattr(repairing, "_FOR_LEMMAS", 0)
+    monkeypatch.setattr(refuting, "_COMPILED_SECONDS", PATIENT / 10)
+    edit("paxos_collects_promises", "best.ballot < vote.ballot", "vote.ballot < best.ballot")
+    found = repaired()
+    assert (found.verdict, found.is_cut_short) == ("violated", True)
+    assert found.cross_check.refutation.trace.violates == "agreement"
+
+
+@pytest.mark.long
+def test_a_false_inherited_lemma_is_no_violation(edit, ionian, monkeypatch):
+    monkeypatch.setattr("ionian.model_check.infer_lemmas.repair.search._MAX_WEAKENINGS", 0)
+    edit("paxos_vote_is_own_bound")
+    with Path("edit.py").open("a", encoding="utf-8") as opened:
+        opened.write("from ionian.proofs.paxos.proof import PaxosProof\n")
+        opened.write("class EditProof(Edit, PaxosProof): pass\n")
+    status, report = ionian(f"prove edit.py:EditProof --suggest --max-time {PATIENT}")
+    assert (status, "open: phase_2b does not preserve votes_bind" in report) == (3, True)
+
+
+GUESSES = """\
+from edit import Edit
+from ionian import lemma
+from ionian.spec.paxos import Accept, Paxos
+
+
+class Guesses(Edit):
+    def is_used(self, m: Accept) -> bool:
+        return m.ballot in self.used
+
+    @lemma
+    def nothing_is_used(self) -> bool:
+        return all(not self.is_used(m) for m in self.accepts)
+
+    @lemma
+    def proposals_use_their_ballots(self) -> bool:
+        "A leader remembers each proposal."
+        return all(self.is_used(m) for m in self.accepts)
+
+
+class ForAnotherSpec(Paxos):
+    pass
+"""
+
+
+def test_a_true_candidate_is_preferred_and_keeps_its_words(edit, ionian):
+    edit(REMEMBERS)
+    Path("guesses.py").write_text(GUESSES, encoding="utf-8")
+    command = f"prove edit.py --suggest --max-time {PATIENT} --candidates guesses.py"
+    assert ionian(f"{command}:ForAnotherSpec")[0] == 2
+    status, report = ionian(f"{command}:Guesses")
+    assert status == 0
+    assert printed_text(report).endswith(
+        "(Edit, PaxosProof):\n"
+        "    @lemma\n"
+        "    def proposals_use_their_ballots(self) -> bool:\n"
+        '        """A leader remembers each proposal."""\n'
+        "        return all(m.ballot in self.used for m in self.accepts)\n"
+    )
 
 
 @pytest.mark.long

@@ -107,6 +107,11 @@ class Facts(Cluster):
         """`is_known` holds for each `Heartbeat`'s `follower` and `term`."""
         return all(self.is_known(m.follower, m.term) for m in self.heartbeats)
 
+    @lemma("acks")
+    def ack_is_known(self) -> bool:
+        """`is_known` holds for each `Ack`'s `follower`, with an entry of `won_term`."""
+        return all(self.is_known(m.follower, self.won_term[m.follower]) for m in self.acks)
+
     @lemma("heartbeats")
     def heartbeat_has_ack(self) -> bool:
         """Each `Heartbeat` has a matching `Ack` in `acks`."""

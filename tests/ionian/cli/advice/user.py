@@ -2,6 +2,7 @@
 
 import json
 import multiprocessing
+import re
 import shlex
 import shutil
 import subprocess
@@ -95,7 +96,7 @@ class User:
 
     def paste_the_repair(self):
         _, report = self.ionian(self.last_command)
-        self.write("edit.py", report.partition("edit.py:\n")[2].partition("\nEditProof\n")[0])
+        self.write("edit.py", re.search(r"(?s)edit.py:\n(.*?)\n(EditProof|NOT PROVED)", report)[1])
 
     def long_chain(self):
         branches = "        elif self.has[n]:\n            return False\n" * 400
