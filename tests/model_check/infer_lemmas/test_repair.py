@@ -220,7 +220,7 @@ def test_the_time_limit_ends_a_repair(edit):
 
 @pytest.mark.usefixtures("without_search_for_a_run")
 def test_the_effort_ends_a_repair(edit, monkeypatch):
-    monkeypatch.setattr(sieve, "MAX_QUESTIONS", 5)
+    monkeypatch.setattr(sieve, "MAX_QUESTIONS", 2)
     edit(REMEMBERS)
     found = repaired()
     assert (found.stopped, found.is_cut_short) == ("the search has used up its effort", False)
