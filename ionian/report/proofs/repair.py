@@ -51,8 +51,8 @@ def _print_patch(out: Console, patch: Patch, what: str) -> None:
         put(out, f"{what} Paste it at the end of {file}:", 0)
         text = "\n\n\n".join(filter(None, ["\n".join(patch.imports), patch.text]))
     else:
-        put(out, f"{what} Paste it at the end of the class {patch.name} in {file},", 0)
-        put(out, "and delete any earlier member of the same name:", 0)
+        where = f"at the end of the class {patch.name} in {file}"
+        put(out, f"{what} Paste it {where}, and delete any earlier member of the same name:", 0)
         text = patch.text + "".join(f"\nIt needs: {line}" for line in patch.imports)
     out.print()
     out.print(Text(f"{text.rstrip()}\n"), soft_wrap=True)
