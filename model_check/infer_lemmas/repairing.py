@@ -7,10 +7,11 @@ from dataclasses import dataclass, field, replace
 
 from ionian.language import ir
 from ionian.model_check.cross_check import CrossCheck
-from ionian.model_check.infer_lemmas.refuting import refute
+from ionian.model_check.infer_lemmas.refuting import refute_edit
 from ionian.model_check.infer_lemmas.repair.claims import Guess
 from ionian.model_check.infer_lemmas.repair.patch import Inherited, Patch
 from ionian.model_check.infer_lemmas.repair.search import Choice, Search
+from ionian.model_check.infer_lemmas.repair.sieve import Effort, EffortSpentError
 from ionian.model_check.infer_lemmas.repair.suspects import settled_obligations
 from ionian.model_check.prove.counterexamples.finite_models import sizes_of_clusters
 from ionian.model_check.prove.for_a_check import TIMEOUT, task_for
@@ -30,10 +31,12 @@ from ionian.platforms.deadline import TimeIsUpError, deadline
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import Protocol, Scope, SpecError
 
-MAX_CHOICES = 3
+_MAX_CHOICES = 3
 """This many choices of lemmas get the effort of a check. The best then gets that of `prove`."""
 _ELEMENTS = 3
 """Of nodes and of each ordered sort. With two, too many wrong guesses would be inductive."""
+_FOR_LEMMAS = 11 / 12
+"""The repair gets this share of the time. If it fails, the rest is for finding a violation."""
 
 
 @dataclass(frozen=True)
@@ -47,7 +50,8 @@ class Repair:
         left: Without a proof, the obligations that stay open.
         stopped: Without a proof, why the search has ended.
         is_cut_short: Whether that is because of the time limit or Ctrl-C.
-        cross_check: CPython's search for a violation, if it has found one.
+        refuted: Without a proof, the claims that are known to be false in a reachable state.
+        cross_check: The search for a violation, if it has found one.
     """
 
     patch: Patch
@@ -56,6 +60,7 @@ class Repair:
     left: tuple[Discharge, ...] = ()
     stopped: str = ""
     is_cut_short: bool = False
+    refuted: frozenset[str] = frozenset()
     cross_check: CrossCheck | None = None
 
     @property
@@ -85,19 +90,17 @@ def repair(
     check_provable(part)
     refuse_untranslatable(part)
     work = _Work(spec, inherited, limits, caching, progress)
+    end = time.monotonic() + max_seconds
     try:
-        with deadline(max_seconds):
-            found = work.run()
-            if found.proof is None:
-                progress("looking for a violation")
-                with suppress(SpecError):  # an open obligation reports an undefined expression
-                    return replace(found, cross_check=refute(spec, (), limits.seed))
-            return found
-    except TimeIsUpError:
-        reason = "the time is up; allow more with --max-time"
+        found = work.run_for(_FOR_LEMMAS * max_seconds)
+        if found.proof is None:
+            progress("looking for a violation")
+            # An open obligation reports an undefined expression.
+            with suppress(SpecError, TimeIsUpError), deadline(end - time.monotonic()):
+                return replace(found, cross_check=refute_edit(spec, limits.seed))
     except KeyboardInterrupt:
-        reason = "interrupted"
-    return replace(work.failure(reason), is_cut_short=True)
+        return replace(work.failure("interrupted"), is_cut_short=True)
+    return found
 
 
 @dataclass
@@ -126,18 +129,48 @@ class _Work:
         caching: Caching,
         show: Callable[[str], None],
     ) -> None:
-        self._spec, self._limits, self._caching, self._show = spec, limits, caching, show
+        self._spec = spec
+        self._limits = limits
+        self._caching = caching
+        self._show = show
         self._base = Patch(inherited)
         self._search: Search | None = None
         self._settled: dict[Obligation, set[str]] = {}
         self._attempts: list[_Attempt] = []
         self._tried_orders: set[Guess] = set()
+        self._effort = Effort()
 
-    def run(self) -> Repair:
-        """Choose lemmas until the prover accepts them."""
-        search, tried = self._begin(), list[str]()
+    def run_for(self, seconds: float) -> Repair:
+        """The repair, or what has come closest to one when the time is up."""
+        try:
+            with deadline(seconds):
+                return self._run()
+        except TimeIsUpError:
+            reason = "the time is up; allow more with --max-time"
+        return replace(self.failure(reason), is_cut_short=True)
+
+    def _run(self) -> Repair:
+        try:
+            if found := self._try_choices():
+                return found
+            reason = "no guess excludes a counterexample to induction"
+        except EffortSpentError:
+            reason = "the search has used up its effort"
+        undecided = [a for a in self._attempts if a.failure and a.failure.result == "unknown"]
+        if not undecided:
+            return self.failure(reason)
+        best = min(undecided, key=lambda each: len(each.left))
+        self._attempts.clear()
+        if (proof := self._attempt(best.patch, self._limits).proof) is not None:
+            return self._success(best.patch, proof)
+        return self.failure("the lemmas fit a small cluster, but are not proved for any size")
+
+    def _try_choices(self) -> Repair | None:
+        """Choose lemmas until the prover accepts them with the effort of a check."""
+        search = self._begin()
+        tried = list[str]()
         brief = replace(self._limits, timeout=min(TIMEOUT, self._limits.timeout))
-        while len(tried) < MAX_CHOICES and not (choice := search.run()).stuck:
+        while len(tried) < _MAX_CHOICES and not (choice := search.run()).stuck:
             if (patch := self._patch(choice)).body in tried:
                 break
             try:
@@ -155,18 +188,10 @@ class _Work:
             if failure and failure.counterexample:  # the cluster was too small to show it
                 search = self._searching(self._base, failure.counterexample.sizes)
             else:
-                blamed = [
-                    g for g in choice.guesses if failure and g.name == failure.obligation.lemma
-                ]
+                lemma = failure and failure.obligation.lemma
+                blamed = [guess for guess, name in patch.lemma_names.items() if name == lemma]
                 search.avoid(blamed or choice.guesses)
-        undecided = [a for a in self._attempts if a.failure and a.failure.result == "unknown"]
-        if not undecided:
-            return self.failure("no guess excludes a counterexample to induction")
-        best = min(undecided, key=lambda each: len(each.left))
-        self._attempts.clear()
-        if (proof := self._attempt(best.patch, self._limits).proof) is not None:
-            return self._success(best.patch, proof)
-        return self.failure("the lemmas fit a small cluster, but are not proved for any size")
+        return None
 
     def failure(self, reason: str) -> Repair:
         """The attempt that has come closest."""
@@ -176,7 +201,8 @@ class _Work:
             return Repair(best.patch, left=tuple(left[:1]), stopped=reason)
         choice = self._search.closest if self._search else Choice()
         left = [Discharge(goal.obligation, "sat") for goal in choice.stuck]
-        return Repair(self._patch(choice), left=tuple(left), stopped=reason)
+        refuted = frozenset(self._search.refuted if self._search else ())
+        return Repair(self._patch(choice), left=tuple(left), stopped=reason, refuted=refuted)
 
     def _begin(self) -> Search:
         """The search in the first cluster, with more history if that leaves fewer goals open."""
@@ -187,17 +213,19 @@ class _Work:
             if len((other := self._searching(recording)).open) < len(plain.open):
                 self._base = recording
                 return other
-            self._search, self._settled = plain, settled
+            self._search = plain
+            self._settled = settled
         return plain
 
     def _searching(self, base: Patch, sizes: dict[str, int] | None = None) -> Search:
         inherited = base.inherited
         proof = provable_part(base.load if base.recording else lambda: inherited.proof)
         if sizes is None:
-            hints, parent = read_hints(proof), inherited.parent
+            hints = read_hints(proof)
+            parent = inherited.parent
             self._settled = settled_obligations(proof, parent, hints, self._caching, self._show)
         cluster = proof(Scope(**(sizes or _first_sizes(proof))))
-        self._search = Search(inherited, cluster, self._settled, self._show)
+        self._search = Search(inherited, cluster, self._settled, self._effort, self._show)
         return self._search
 
     def _patch(self, choice: Choice) -> Patch:
@@ -205,9 +233,11 @@ class _Work:
 
     def _attempt(self, patch: Patch, limits: Limits) -> _Attempt:
         """The ordinary proof of a text, up to its first open obligation."""
-        began, whole = time.perf_counter(), patch.load()
+        began = time.perf_counter()
+        whole = patch.load()
         check_same_spec(self._spec.ir, whole.ir)
-        proof, unproved = provable_part(lambda: whole), frozenset(_unproved(patch))
+        proof = provable_part(lambda: whole)
+        unproved = frozenset(_unproved(patch))
         check_provable(proof)
         refuse_untranslatable(proof)
         task = task_for(lambda: proof, (), limits.memory, self._caching)
@@ -227,10 +257,8 @@ class _Work:
                 return attempt
         stated = (p.name for p in proof.ir.safety_properties if not p.topic)
         selection = Selection(tuple(n for n in stated if n not in unproved) if unproved else ())
-        outcomes, seconds = (
-            tuple(map(attempt.done.__getitem__, wanted)),
-            time.perf_counter() - began,
-        )
+        outcomes = tuple(attempt.done[each] for each in wanted)
+        seconds = time.perf_counter() - began
         attempt.proof = Proof(proof, outcomes, selection, frozenset(), limits, seconds)
         return attempt
 
@@ -262,7 +290,8 @@ def _unproved(patch: Patch) -> tuple[str, ...]:
 
 def _first_sizes(proof: type[Protocol]) -> dict[str, int]:
     """Three nodes, with all switches on. Only the default scope tells kinds of quorum apart."""
-    sizes, voters = sizes_of_clusters(proof)[0], ir.sorts_with_quorums(proof.ir)
+    sizes = sizes_of_clusters(proof)[0]
+    voters = ir.sorts_with_quorums(proof.ir)
     for name, sort in proof.sort_names().items():
         if sort.ordered or sort.name in voters:
             sizes[name] = max(sizes[name], _ELEMENTS - sort.cls.beyond)

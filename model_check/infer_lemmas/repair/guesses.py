@@ -22,7 +22,6 @@ from ionian.model_check.infer_lemmas.repair.expressions import (
     renamed,
 )
 from ionian.model_check.infer_lemmas.repair.subjects import Subject, Term, subjects_of
-from ionian.model_check.infer_lemmas.repair.wording import worded
 
 _MAX_PREMISES = 2
 
@@ -33,7 +32,10 @@ class Guesser:
     def __init__(
         self, spec: ir.ProtocolIR, parent: ir.ProtocolIR, new: Collection[str], lemmas: list[Claim]
     ) -> None:
-        self.spec, self.new, self._parent, self._lemmas = spec, set(new), parent, lemmas
+        self.spec = spec
+        self.new = set(new)
+        self._parent = parent
+        self._lemmas = lemmas
         self.writes = {action.name: writes_of(action) for action in spec.actions}
         added = (each for variable in new for each in subjects_of(spec.variable(variable)))
         self.subjects = [each for subject in added for each in self._widened(subject)]
@@ -59,14 +61,15 @@ class Guesser:
         """Claims about a subject, and the members of one of these sets that concern it."""
         others = [each for each in self._of_sets if each.variable in variables]
         for subject, other in itertools.product(self.subjects, others):
-            words, partner = Vocabulary(self.spec, subject, self.new), other.copy()
+            words = Vocabulary(self.spec, subject, self.new)
+            partner = other.copy()
             # A partner may also show that an optional part of the subject is not None.
             optional = [Term(term.expr, needs=term.given) for term in words.own if term.given]
             for premises, loose in links(partner, subject, ("<", ">")):
                 for each in comparisons(loose, [*words.own, *optional, *words.new]):
                     given = (*subject.conditions, *partner.conditions, *premises, *each.premises)
                     body = for_all((*subject.binders, *partner.binders), given, each.claim)
-                    yield worded(body, Kind.GUARD, subject.variable, partner.variable)
+                    yield Guess(body=body, kind=Kind.GUARD, about=subject.variable)
 
     def about_old(self, actions: Collection[str]) -> Iterator[Guess]:
         """Facts about the inherited variables that some actions read. The proof may lack them."""
@@ -103,8 +106,7 @@ class Guesser:
                 continue
             body = for_all(subject.binders, (*subject.conditions, *each.premises), each.claim)
             if subject.variable in ir.reads(body):
-                shown = [c for c in subject.conditions if subject.variable not in ir.reads(c)]
-                yield worded(body, Kind.FACT, subject.variable, conditions=shown)
+                yield Guess(body=body, kind=Kind.FACT, about=subject.variable)
 
     def _conditions(self, subject: Subject) -> list[ir.Expr]:
         """The guards that may concern a subject, and the equations between its own parts."""
@@ -151,7 +153,7 @@ class Guesser:
             for guard in (each for each in lost if each not in write.guards):
                 for premises in (c for n in counts for c in itertools.combinations(light, n)):
                     body = for_all(write.binders, premises, guard)
-                    yield worded(body, Kind.GUARD, name, conditions=premises[-1:])
+                    yield _implied_guard(name, body)
 
 
 def _form(write: Write) -> tuple[str, type]:
@@ -231,7 +233,8 @@ def _for_other_members(lemma: ir.Expr, subject: Subject, words: Vocabulary) -> I
     twins = (pair for pair in itertools.combinations(loops, 2) if pair[0].domain == pair[1].domain)
     for replaced in (*((each,) for each in loops), *twins):
         for source, record in _records(lemma, replaced, subject, words):
-            binders, premises = list[ir.Binder](), list[ir.Expr]()
+            binders = list[ir.Binder]()
+            premises = list[ir.Expr]()
             values: dict[str, ir.Expr] = {}
             for each in lemma.binders:
                 if each in replaced:
@@ -250,7 +253,8 @@ def _records(
     lemma: ir.Expr, loops: Sequence[ir.Binder], subject: Subject, words: Vocabulary
 ) -> Iterator[tuple[Subject, ir.Expr]]:
     """Records with the fields that a lemma reads. One that nothing fits may have any value."""
-    type_, names = loops[0].type, [each.as_name for each in loops]
+    type_ = loops[0].type
+    names = [each.as_name for each in loops]
     assert isinstance(type_, RecordType)
     nodes = ir.walk(lemma, into_helpers=False)
     used = {node.name for node in nodes if isinstance(node, ir.Field) and node.record in names}
@@ -265,7 +269,8 @@ def _records(
     )
     for choice in distinct_choices(options):
         given = (each for term in choice for each in (*term.given, *term.needs))
-        binders, conditions = (*subject.binders, *lacking), (*subject.conditions, *given)
+        binders = (*subject.binders, *lacking)
+        conditions = (*subject.conditions, *given)
         record = ir.RecordExpr(type=type_, fields=tuple(term.expr for term in choice))
         yield replace(subject, binders=binders, conditions=conditions), record
 
@@ -279,5 +284,11 @@ def _reading(node: ir.Expr, old: str, new: str) -> ir.Expr:
 
 
 def _analogy(lemma: Claim, body: ir.Expr, variable: str) -> Guess:
-    doc = f"`{lemma.name}` also applies to `{variable}`."
-    return Guess(f"{lemma.name}_for_{variable}", body=body, doc=doc, kind=Kind.ANALOGY)
+    name = f"{lemma.name}_for_{variable}"
+    origin = f"carries a claim of `{lemma.name}` over to `{variable}`"
+    return Guess(name=name, body=body, kind=Kind.ANALOGY, about=variable, origin=origin)
+
+
+def _implied_guard(action: str, body: ir.Expr) -> Guess:
+    origin = f"the guards of `{action}` imply one that it does not check"
+    return Guess(name=f"{action}_has_implied_guard", body=body, kind=Kind.GUARD, origin=origin)

@@ -15,6 +15,7 @@ from ionian.model_check.infer_lemmas.lemmas import Lemma, load_source
 from ionian.model_check.infer_lemmas.repair.claims import Guess
 from ionian.model_check.infer_lemmas.repair.effects import Write, writes_of
 from ionian.model_check.infer_lemmas.repair.expressions import conjunction, free
+from ionian.model_check.infer_lemmas.repair.wording import docstring_of, docstring_of_forms, name_of
 from ionian.model_check.shared.running.trace import base_suffix
 from ionian.spec.language import Protocol
 
@@ -81,19 +82,32 @@ class Patch:
         return f"{written}Proof" if self.inherited.bases else written
 
     @cached_property
-    def lemmas(self) -> list[Lemma]:
-        """The new lemmas, each with a name of its own, and then the restated ones."""
-        proof, found = self.inherited.proof, []
+    def lemma_names(self) -> dict[Guess, str]:
+        """The lemma of each guess. Only the forms of an inherited one share a name."""
+        proof = self.inherited.proof
         taken = {*dir(proof), *(variable.name for variable in proof.ir.variables)}
+        found = {each: each.name for each in self.guesses if each.restates}
         for guess in (each for each in self.guesses if not each.restates):
-            names = itertools.chain([guess.name], (f"{guess.name}_{n}" for n in itertools.count(2)))
-            taken.add(name := next(each for each in names if each not in taken))
+            wanted = name_of(guess, proof)
+            names = itertools.chain([wanted], (f"{wanted}_{n}" for n in itertools.count(2)))
+            found[guess] = next(each for each in names if each not in taken)
+            taken.add(found[guess])
+        return found
+
+    @cached_property
+    def lemmas(self) -> list[Lemma]:
+        """The new lemmas, and then the restated ones."""
+        proof = self.inherited.proof
+        found = []
+        for guess in (each for each in self.guesses if not each.restates):
+            text = self._writer.write(guess.body)
             uses = tuple(each for each in guess.uses if hasattr(proof, each))
-            found.append(Lemma(name, self._writer.write(guess.body), uses, "", doc=guess.doc))
+            doc = docstring_of(guess, proof)
+            found.append(Lemma(self.lemma_names[guess], text, uses, "", doc=doc))
         for old in proof.ir.properties:
             if forms := [each for each in self.guesses if each.restates and each.name == old.name]:
                 text = self._writer.write(conjunction(each.body for each in forms))
-                doc = "What still holds of the inherited lemma." if forms[1:] else forms[0].doc
+                doc = docstring_of_forms(forms, proof)
                 found.append(Lemma(old.name, text, topic=old.topic, doc=doc))
         return found
 
@@ -118,9 +132,11 @@ class Patch:
     @property
     def imports(self) -> list[str]:
         """The lines for what the text names, and the file lacks."""
-        names, wanted = self.inherited.names, dict[str, list[str]]()
-        functions = self._writer.functions | {"lemma"} if self.body and self.lemmas else set()
-        for name in sorted(functions | self._writer.functions):
+        names = self.inherited.names
+        wanted = dict[str, list[str]]()
+        # Writing the body has told the writer what it names.
+        marks = {"lemma"} if self.body and self.lemmas else set()
+        for name in sorted(marks | self._writer.functions):
             wanted.setdefault("ionian", []).append(name)
         for cls in dict.fromkeys([*self.inherited.bases, *self._writer.classes.values()]):
             wanted.setdefault(cls.__module__, []).append(cls.__name__)
@@ -129,18 +145,22 @@ class Patch:
 
     def load(self) -> type[Protocol]:
         """The proof with exactly this text."""
-        inherited, name, text = self.inherited, self.name, self.text
+        inherited = self.inherited
+        name = self.name
+        text = self.text
         if not self.body:
             return inherited.proof
         if not inherited.bases:
-            name, text = f"Repaired{name}", f"class Repaired{name}({name}):\n{text}"
+            text = f"class Repaired{name}({name}):\n{text}"
+            name = f"Repaired{name}"
         return load_source(
             inherited.names, [*self.imports, text], name + base_suffix(inherited.proof)
         )
 
     def _settings(self) -> Iterator[str]:
         """Those that differ from what the class would inherit."""
-        proof, dropped = self.inherited.proof, self.dropped
+        proof = self.inherited.proof
+        dropped = self.dropped
         settings = {
             "order": proof.order,
             "theorems": tuple(name for name in proof.theorems if name not in dropped),
@@ -159,7 +179,8 @@ class Patch:
         for action in (
             each for each in self.inherited.proof.ir.actions if each.name in self.recording
         ):
-            writes, blocks = writes_of(action), dict[str, None]()
+            writes = writes_of(action)
+            blocks = dict[str, None]()
             for number, write in enumerate(writes):
                 later = {each.variable for each in writes[number:]}
                 for recorder in self.inherited.recorders:

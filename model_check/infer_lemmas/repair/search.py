@@ -12,7 +12,7 @@ from ionian.model_check.infer_lemmas.repair.expressions import free
 from ionian.model_check.infer_lemmas.repair.guesses import Guesser
 from ionian.model_check.infer_lemmas.repair.patch import Inherited
 from ionian.model_check.infer_lemmas.repair.samples import Samples
-from ionian.model_check.infer_lemmas.repair.sieve import Sieve
+from ionian.model_check.infer_lemmas.repair.sieve import Effort, Sieve
 from ionian.model_check.infer_lemmas.repair.weakening import weaker_forms
 from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports, with_users
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
@@ -21,7 +21,7 @@ from ionian.platforms.deadline import check_deadline
 from ionian.spec.language import Protocol, State
 
 _MAX_WEAKENINGS = 4
-_MAX_QUESTIONS = 300
+_QUESTIONS_PER_GOAL = 300
 """To the SAT solver, for one goal and one batch of guesses."""
 _UNSTABLE, _EXISTENTIAL = 5, 10
 """What a guess costs for each variable that may shrink, and for each `any`. Z3 finds these hard."""
@@ -44,22 +44,30 @@ class Search:
         inherited: Inherited,
         cluster: Protocol,
         settled: Mapping[Obligation, set[str]],
+        effort: Effort,
         show: Callable[[str], None],
     ) -> None:
-        self._inherited, self._cluster, self._show = inherited, cluster, show
-        self._settled, self._samples = settled, Samples(cluster, inherited.names)
-        self._sieve = Sieve(cluster, self._samples)
-        spec, theorems, hints = cluster.ir, cluster.theorems, read_hints(type(cluster))
-        stated, self._hints = spec.safety_properties, hints
+        self._inherited = inherited
+        self._cluster = cluster
+        self._show = show
+        self._settled = settled
+        self._samples = Samples(cluster, inherited.names)
+        self._effort = effort
+        self._sieve = Sieve(cluster, self._samples, effort)
+        spec = cluster.ir
+        theorems = cluster.theorems
+        stated = spec.safety_properties
+        self._hints = read_hints(type(cluster))
         claims = [Claim(p.name, p.body, p.on_step, p.name in theorems) for p in stated]
         claims += [Claim(name) for name in (DEFINED, *(each.name for each in spec.refinements))]
         self._claims = {claim.name: claim for claim in claims}
         self._lemmas = {p.name for p in stated if p.topic and is_shipped(p.place.file)}
         own = {p.name for p in stated if p.topic} - self._lemmas
-        self._needed = with_supports({DEFINED, *inherited.required, *own}, hints)
-        self._wanted = with_supports(self._claims.keys() - self._lemmas, hints)
+        self._needed = with_supports({DEFINED, *inherited.required, *own}, self._hints)
+        self._wanted = with_supports(self._claims.keys() - self._lemmas, self._hints)
         """With the added invariants and the refinements, which are given up if nothing helps."""
-        proved = [c for c in claims if c.is_assumed and c.name in {o.lemma for o in hints}]
+        hinted = {obligation.lemma for obligation in self._hints}
+        proved = [claim for claim in claims if claim.is_assumed and claim.name in hinted]
         parent = inherited.parent or spec
         old = {v.name for v in parent.variables} if inherited.parent else _read_by(proved)
         new = [variable.name for variable in spec.variables if variable.name not in old]
@@ -71,7 +79,10 @@ class Search:
         self._alive: list[Guess] = []
         self._failures = Counter[Guess]()
         self._given_up: list[str] = []
-        self._weakenings, self._batches = 0, self._new_guesses()
+        self._weakenings = 0
+        self._batches = self._new_guesses()
+        self.refuted: set[str] = set()
+        """The claims that were found to be false in a reachable state."""
         self.open: list[Goal] = []
         """The goals that have a counterexample without any guess."""
         self._find_open(lambda obligation: obligation not in settled)
@@ -85,6 +96,7 @@ class Search:
             self.closest = self.closest if self._weakenings else choice
             # A claim that is false goes first. The others may only be stuck because of it.
             false = {g.claim.name for g in choice.stuck if self._samples.refutes(g.claim)}
+            self.refuted |= false
             if stuck & self._wanted and (batch := next(self._batches, None)) is not None:
                 self._add(batch)
             elif not (lost := false or stuck) & self._needed:
@@ -138,7 +150,8 @@ class Search:
         ]
 
     def _is_inductive(self, guess: Guess, choice: Choice) -> bool:
-        given, goals = [*choice.guesses, guess], self._sieve.goals_of(guess)
+        given = [*choice.guesses, guess]
+        goals = self._sieve.goals_of(guess)
         return not any(self._sieve.counterexample(given, goal) for goal in goals)
 
     def _find_open(self, is_suspect: Callable[[Obligation], bool]) -> None:
@@ -180,7 +193,8 @@ class Search:
         self._alive.sort(key=lambda guess: (self._failures[guess], self._guesses[guess]))
         # A lemma that nothing needs gets no guess of its own.
         wanted = [goal for goal in self.open if goal.claim.name in self._wanted]
-        chosen, stuck = list[Guess](), list[Goal]()
+        chosen = list[Guess]()
+        stuck = list[Goal]()
         for goal in wanted:
             self._show(f"choosing lemmas for {goal.obligation.label}")
             more = self._inductive(goal, chosen)
@@ -193,16 +207,19 @@ class Search:
 
     def _inductive(self, first: Goal, chosen: list[Guess]) -> list[Guess] | None:
         """Further guesses that close a goal and their own goals. None if none are found."""
-        found, waiting, last = list[Guess](), [first], self._sieve.questions + _MAX_QUESTIONS
+        found = list[Guess]()
+        waiting = [first]
+        last = self._effort.questions + _QUESTIONS_PER_GOAL
         while waiting:
             goal = waiting.pop(0)
             if (more := self._closing(goal, [*chosen, *found])) is not None:
                 found += more
                 waiting[:0] = self._goals_of(more)
-            elif isinstance(goal.claim, Guess) and self._sieve.questions < last:
+            elif isinstance(goal.claim, Guess) and self._effort.questions < last:
                 # A step breaks it although all guesses hold, so no choice can include it.
                 self._alive.remove(goal.claim)
-                found, waiting = [], [first]
+                found = []
+                waiting = [first]
             else:
                 return None
         return found
