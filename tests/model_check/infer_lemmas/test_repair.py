@@ -24,10 +24,11 @@ from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.shipped_proofs.repairs import inherited_by
 from ionian.shipped_proofs.spare_lemmas import multi_paxos, raft
+from tests.ordinary_edits import answers
 
 pytestmark = pytest.mark.slow
 
-EDITS = Path(__file__).parent / "edits"
+FOLDERS = (Path(__file__).parent / "edits", answers.FOLDER / "extensions")
 PATIENT = 3_000  # seconds of the clock, on a busy machine
 REMEMBERS = "paxos_leader_remembers"
 WITHOUT_MEMORY = ("        self.used |= {b}\n", "")
@@ -44,7 +45,8 @@ def edit(tmp_path, monkeypatch):
     monkeypatch.setenv("COLUMNS", "80")
 
     def write(name, old="", new=""):
-        text = (EDITS / f"{name}.py").read_text(encoding="utf-8")
+        file = next(file for folder in FOLDERS for file in folder.glob(f"{name}.py"))
+        text = file.read_text(encoding="utf-8")
         assert old in text
         Path("edit.py").write_text(text.replace(old, new), encoding="utf-8")
 

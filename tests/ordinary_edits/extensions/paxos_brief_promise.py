@@ -2,7 +2,8 @@
 voter.
 
 It is safe: a ballot has one value, so any vote of the highest reported ballot has the right one.
-The acceptor that has reported the ballot is such a voter, so Paxos still recovers.
+The acceptor that has reported the ballot is such a voter, and the leader can read its vote at any
+time. So Paxos still recovers.
 
 The proof may be lost: no lemma is about the brief promises. A repair restores it.
 """
@@ -23,7 +24,7 @@ class BriefPromise:
 class BriefPromises(Paxos, variant=True):
     briefs: Set[BriefPromise]
 
-    recovery_check = Recovery(messages=("briefs",))
+    recovery_check = Recovery(messages=("briefs",), durable=("accepteds",))
 
     def init(self) -> None:
         super().init()
