@@ -78,6 +78,6 @@ def test_the_snapshots_of_other_turns_are_not_taken_for_unused(tmp_path):
     (tmp_path / "test_numbers.py").write_text(WITH_SNAPSHOTS, encoding="utf-8")
     command = [sys.executable, "-m", "pytest", "-q", "-p", "tests.ci.rotation", str(tmp_path)]
     subprocess.run([*command, "--snapshot-update"], cwd=ROOT, check=True, capture_output=True)
-    turn = subprocess.run([*command, "--turn=0"], cwd=ROOT, capture_output=True, text=True)
-    assert "1 passed, 11 deselected" in turn.stdout
+    turn = subprocess.run([*command, "--turn=0"], cwd=ROOT, check=False, capture_output=True)
+    assert b"1 passed, 11 deselected" in turn.stdout
     assert turn.returncode == 0
