@@ -95,18 +95,18 @@ def pytest_configure(config):
     names_markers = any(word.startswith("-m") for word in config.invocation_params.args)
     if config.option.turn is not None and not names_markers:
         config.option.markexpr = ""
+    if config.option.turn is not None or config.option.sample:
+        # syrupy would take the snapshots of a function's other cases for unused, and fail.
+        config.option.disable_unused_snapshots = True
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection_modifyitems(config, items):
-    """The turn is chosen before `-m` and `-k` apply, so they only narrow it.
-
-    The other cases are removed last, because syrupy must see them to keep their snapshots.
-    """
+    """The turn is chosen before `-m` and `-k` apply, so they only narrow it."""
     periods = {i.nodeid: period_of(i.nodeid, {m.name for m in i.iter_markers()}) for i in items}
     config.stash[MISSING] = missing_from(periods)
-    yield
     if config.option.turn is not None or config.option.sample:
         chosen = selection(periods, config.option.turn or 0, config.option.sample)
         config.hook.pytest_deselected(items=[i for i in items if i.nodeid not in chosen])
         items[:] = [i for i in items if i.nodeid in chosen]
+    return (yield)

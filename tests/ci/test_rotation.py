@@ -1,5 +1,6 @@
 """Every case gets its turn, and the regression test of every erratum runs in each."""
 
+import os
 import re
 import subprocess
 import sys
@@ -76,8 +77,19 @@ def test_the_tests_of_the_errata_exist(pytestconfig):
 def test_the_snapshots_of_other_turns_are_not_taken_for_unused(tmp_path):
     """Otherwise a turn fails although all its tests pass, and an update deletes those snapshots."""
     (tmp_path / "test_numbers.py").write_text(WITH_SNAPSHOTS, encoding="utf-8")
-    command = [sys.executable, "-m", "pytest", "-q", "-p", "tests.ci.rotation", str(tmp_path)]
-    subprocess.run([*command, "--snapshot-update"], cwd=ROOT, check=True, capture_output=True)
-    turn = subprocess.run([*command, "--turn=0"], cwd=ROOT, check=False, capture_output=True)
-    assert b"1 passed, 11 deselected" in turn.stdout
-    assert turn.returncode == 0
+    (tmp_path / "pytest.ini").write_text("[pytest]\nmarkers = slow", encoding="utf-8")
+
+    def pytest_with(*options):
+        # As in `.ci/run`, it names no file: syrupy would then count in another way.
+        command = [sys.executable, "-m", "pytest", "-q", "-p", "tests.ci.rotation", *options]
+        environment = os.environ | {"PYTHONPATH": str(ROOT)}
+        done = subprocess.run(
+            command, cwd=tmp_path, env=environment, check=False, capture_output=True, text=True
+        )
+        assert done.returncode == 0, done.stdout
+        return done.stdout
+
+    pytest_with("--snapshot-update")
+    assert "1 passed, 11 deselected" in pytest_with("--turn=0", "-m", "slow")
+    pytest_with("--turn=0", "--snapshot-update")
+    assert "12 snapshots passed" in pytest_with()
