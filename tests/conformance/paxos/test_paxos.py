@@ -31,6 +31,7 @@ from tests.conformance.mutants.paxos_changes import (
     WRONG_MULTI_PAXOS,
     WRONG_PAXOS,
     a_candidate_asks_at_every_tick,
+    lost_replies,
     newest_reply_first,
     proposals_made_at_the_event,
     small_batches_are_applied,
@@ -138,6 +139,8 @@ SLOW_UNDER_LOAD = {
 }
 WAIVED_WITHOUT_LOAD = {
     a_candidate_asks_at_every_tick: ("random-timeouts",),
+    # A proposer waits longer if the refusal that starts its wait is lost.
+    lost_replies: ("random-timeouts",),
     # A script ends before a node has applied its 12,288 commands in pairs.
     small_batches_are_applied: ("bounded-calls",),
 }
