@@ -29,7 +29,14 @@ EDITS = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize("field", EDITS)
+@pytest.mark.parametrize(
+    "field",
+    [
+        # The proof of `ready` takes minutes.
+        pytest.param(field, marks=pytest.mark.long if call == "ready" else ())
+        for field, (call, *_) in EDITS.items()
+    ],
+)
 def test_a_field_of_another_class_is_refused(field, tmp_path):
     copy, (call, *edits) = Repository(tmp_path / "copy"), EDITS[field]
     for module, old, new in edits:
