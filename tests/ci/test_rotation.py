@@ -82,7 +82,9 @@ def test_the_snapshots_of_other_turns_are_not_taken_for_unused(tmp_path):
     def pytest_with(*options):
         # As in `.ci/run`, it names no file: syrupy would then count in another way.
         command = [sys.executable, "-m", "pytest", "-q", "-p", "tests.ci.rotation", *options]
-        environment = os.environ | {"PYTHONPATH": str(ROOT)}
+        # With xdist's variables, syrupy would take it for a worker, and count nothing.
+        own = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST_")}
+        environment = own | {"PYTHONPATH": str(ROOT)}
         done = subprocess.run(
             command, cwd=tmp_path, env=environment, check=False, capture_output=True, text=True
         )
